@@ -75,12 +75,6 @@ final class Accounts implements AuthState {
     }
 
     @Override
-    public boolean hasPassword(String user) {
-        User found = users.get(user);
-        return found != null && !found.getOptions().getNoPassword();
-    }
-
-    @Override
     public @Nullable List<Permission> permissionsOf(String role) {
         Role found = roles.get(role);
         return found == null ? null : found.getKeyPermissionList();

@@ -2,7 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.endpoint.tls.MemberTls;
 import dev.quoin.endpoint.tls.TlsFiles;
 import dev.quoin.endpoint.tls.TlsFilesException;
@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** TLS for outgoing connections, rebuilt on first use after the settings change. Thread-safe. */
-final class OutgoingTls implements PeerTls, ClientTls {
+final class OutgoingTls implements PeerTlsPolicy, ClientTls {
     private final PeerProtection protection = new PeerProtection();
     private @Nullable EndpointSettings settings;
     private @Nullable MemberTls tls;

@@ -1,7 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.endpoint.PeerTls.Mode;
+import dev.quoin.api.peertls.PeerTlsPolicy.Mode;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.common.datadir.TlsOnlyMarker;
 import dev.quoin.endpoint.tls.PeerCredentials;
@@ -138,7 +138,7 @@ final class PeerProtection implements StatusSource, AutoCloseable {
         plainMembers = List.copyOf(urls);
     }
 
-    /** See {@link dev.quoin.api.endpoint.PeerTls#supervise}. */
+    /** See {@link dev.quoin.api.peertls.PeerTlsPolicy#supervise}. */
     void supervise(@Nullable SSLSession session, CompletableFuture<Void> end) {
         Connection connection = new Connection(session, end);
         connections.add(connection);

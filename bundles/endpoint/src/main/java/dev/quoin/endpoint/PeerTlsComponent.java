@@ -3,6 +3,7 @@ package dev.quoin.endpoint;
 import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.api.status.StatusSource;
 import java.io.IOException;
@@ -21,10 +22,10 @@ import org.osgi.service.component.annotations.Modified;
 
 /** TLS towards other members, by the same flags as the listeners. */
 @Component(
-        service = {PeerTls.class, ClientTls.class, StatusSource.class, PeerTlsComponent.class},
+        service = {PeerTls.class, PeerTlsPolicy.class, ClientTls.class, StatusSource.class, PeerTlsComponent.class},
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class PeerTlsComponent implements PeerTls, ClientTls, StatusSource {
+public final class PeerTlsComponent implements PeerTlsPolicy, ClientTls, StatusSource {
     private final OutgoingTls tls = new OutgoingTls();
 
     @Activate

@@ -1,7 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.endpoint.PeerTls.Mode;
+import dev.quoin.api.peertls.PeerTlsPolicy.Mode;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.tls.AutoTls;
 import dev.quoin.endpoint.tls.CipherSuites;

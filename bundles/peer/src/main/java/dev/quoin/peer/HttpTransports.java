@@ -1,6 +1,5 @@
 package dev.quoin.peer;
 
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.peer.LocalPeer;
@@ -8,6 +7,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.common.netty.Gate;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.peer.http.Dialer;
@@ -50,12 +50,12 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         return handler;
     }
 
-    void secure(@Nullable PeerTls next) {
+    void secure(@Nullable PeerTlsPolicy next) {
         tls.set(next);
     }
 
     @Nullable
-    PeerTls security() {
+    PeerTlsPolicy security() {
         return tls.current();
     }
 
@@ -70,7 +70,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
 
     /** Tells the provider of TLS what only the transport knows. */
     private void report(HttpTransport transport) {
-        PeerTls current = tls.current();
+        PeerTlsPolicy current = tls.current();
         if (current != null) {
             current.advertise(transport.ownUrls());
             if (serving) {

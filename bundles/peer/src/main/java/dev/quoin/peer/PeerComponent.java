@@ -4,7 +4,6 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.env.Clock;
@@ -14,6 +13,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.common.netty.Gate;
@@ -88,11 +88,11 @@ public final class PeerComponent implements PeerTransports, StreamingHttpHandler
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    void bindTls(PeerTls tls) {
+    void bindTls(PeerTlsPolicy tls) {
         transports.secure(tls);
     }
 
-    void unbindTls(PeerTls tls) {
+    void unbindTls(PeerTlsPolicy tls) {
         if (transports.security() == tls) {
             transports.secure(null);
         }

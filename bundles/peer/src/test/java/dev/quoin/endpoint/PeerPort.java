@@ -1,8 +1,8 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
@@ -76,21 +76,23 @@ public final class PeerPort implements AutoCloseable {
     }
 
     /** TLS towards other members, which shares its state with this listener. */
-    public PeerTls outgoing() {
+    public PeerTlsPolicy outgoing() {
         return tls;
     }
 
     /** TLS towards other members by the same flags. */
-    public static PeerTls tls(Map<String, Object> flags) {
+    public static PeerTlsPolicy tls(Map<String, Object> flags) {
         OutgoingTls tls = new OutgoingTls();
         tls.configure(config(flags));
         return tls;
     }
 
     /** The same TLS, but {@code beforeEngine} gets the port before each engine is made. */
-    public static PeerTls observed(PeerTls tls, IntConsumer beforeEngine) {
-        return (PeerTls) Proxy.newProxyInstance(
-                PeerTls.class.getClassLoader(), new Class<?>[] {PeerTls.class}, (proxy, method, arguments) -> {
+    public static PeerTlsPolicy observed(PeerTlsPolicy tls, IntConsumer beforeEngine) {
+        return (PeerTlsPolicy) Proxy.newProxyInstance(
+                PeerTlsPolicy.class.getClassLoader(),
+                new Class<?>[] {PeerTlsPolicy.class},
+                (proxy, method, arguments) -> {
                     if (method.getName().equals("engine")) {
                         beforeEngine.accept((Integer) arguments[1]);
                     }

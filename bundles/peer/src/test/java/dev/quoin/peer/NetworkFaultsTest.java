@@ -3,9 +3,9 @@ package dev.quoin.peer;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.endpoint.PeerPort;
@@ -59,7 +59,7 @@ final class NetworkFaultsTest {
     @Test
     void streamsConnectWhileABurstOfRequestsWaitsForItsConnections() {
         CompletableFuture<SSLEngine> never = new CompletableFuture<>();
-        PeerTls tls = Objects.requireNonNull(one.transports.security());
+        PeerTlsPolicy tls = Objects.requireNonNull(one.transports.security());
         try (TestMember three = new TestMember(3, Path.of("unused"))) {
             String blocked = three.url().replace("http:", "https:");
             one.transports.secure(PeerPort.observed(tls, port -> {

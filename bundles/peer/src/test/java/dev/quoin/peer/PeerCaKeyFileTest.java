@@ -4,8 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.gocompat.x509.PeerCa;
 import dev.quoin.itests.support.Await;
@@ -62,7 +62,7 @@ final class PeerCaKeyFileTest {
         connect(one, three);
         one.transports.serving(true);
         Await.millis(SETTLE_MILLIS);
-        assertThat(mode(one)).isEqualTo(PeerTls.Mode.PREFERRED);
+        assertThat(mode(one)).isEqualTo(PeerTlsPolicy.Mode.PREFERRED);
         assertThat(probe(one, three)).isEqualTo(200);
 
         one.transport().removePeer(three.id);
@@ -127,7 +127,7 @@ final class PeerCaKeyFileTest {
         Await.until("all streams", () -> one.streamsTo(other) + other.streamsTo(one) == 4);
     }
 
-    private static PeerTls.Mode mode(TestMember member) {
+    private static PeerTlsPolicy.Mode mode(TestMember member) {
         return Objects.requireNonNull(member.transports.security()).mode();
     }
 

@@ -67,6 +67,7 @@ record ReplicatedState(
                 member.authenticatorAllowRoot(),
                 dependencies.clock()::wallMillis,
                 MemoryBudget.PROCESS);
+        logins.passwordless().load(booted.store());
         AuthStores installed = dependencies.auth();
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);

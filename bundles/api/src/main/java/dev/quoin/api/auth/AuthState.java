@@ -34,9 +34,6 @@ public interface AuthState {
     @Nullable
     List<String> rolesOf(String user);
 
-    /** Returns whether the user exists and was not added with {@code --no-password}. */
-    boolean hasPassword(String user);
-
     /** Returns the permissions of a role, sorted by key; null for an unknown role. */
     @Nullable
     List<Permission> permissionsOf(String role);

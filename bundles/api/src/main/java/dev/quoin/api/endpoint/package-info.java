@@ -16,7 +16,7 @@
  * <p>A bundle that listens on a port of its own gets the member's TLS from {@link dev.quoin.api.endpoint.ServerTls}.
  */
 @Export
-@Version("1.2.0")
+@Version("1.1.0")
 @NullMarked
 package dev.quoin.api.endpoint;
 

@@ -36,7 +36,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * @param lookups runs the DNS lookups that checking a certificate may need; may reject them
  * @param listener {@code client}, {@code metrics} or {@code peer}
  * @param plainText whether the port now also serves plain text
- * @param supervisor may end a connection at any time, as {@link dev.quoin.api.endpoint.PeerTls#supervise} does; null for none
+ * @param supervisor may end a connection at any time, as {@link dev.quoin.api.peertls.PeerTlsPolicy#supervise} does; null for none
  */
 public record TlsAdmission(
         ReloadingTls tls,

@@ -1,8 +1,8 @@
 package dev.quoin.peer.http;
 
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.common.netty.Gate;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens HTTP/1.1 connections. Resolves names and reads certificates off the event loops, and tries each address of a
- * host in order. {@link PeerTls#mode} says whether a URL without TLS in its scheme gets TLS all the same.
+ * host in order. {@link PeerTlsPolicy#mode} says whether a URL without TLS in its scheme gets TLS all the same.
  */
 public final class Dialer {
     private static final int HANDSHAKE_SECONDS_MAX = 10;
@@ -76,7 +76,7 @@ public final class Dialer {
 
     /** Whether a connection to this URL begins with a TLS handshake. */
     boolean triesTls(MemberUrl url) {
-        return url.secure() || tls.mode() != PeerTls.Mode.BY_SCHEME;
+        return url.secure() || tls.mode() != PeerTlsPolicy.Mode.BY_SCHEME;
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Dialer {
      * {@link IOException} in etcd's wording.
      */
     public CompletableFuture<Channel> dial(MemberUrl url, long timeoutMillis) {
-        if (url.secure() || tls.mode() != PeerTls.Mode.PREFERRED) {
+        if (url.secure() || tls.mode() != PeerTlsPolicy.Mode.PREFERRED) {
             return dial(url, triesTls(url), timeoutMillis);
         }
         // A member that has another file answers with TLS, and so is never spoken to in plain text.
@@ -140,7 +140,7 @@ public final class Dialer {
     }
 
     private SSLEngine engine(MemberUrl url) throws IOException {
-        PeerTls current = tls.await();
+        PeerTlsPolicy current = tls.await();
         if (current == null) {
             throw new IOException("peer TLS is not available; check that the bundle dev.quoin.endpoint is running");
         }
@@ -253,7 +253,7 @@ public final class Dialer {
     /** Returns false if the connection is not allowed, and has been closed. */
     @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
     private boolean supervise(Channel channel, @Nullable SSLEngine engine) {
-        PeerTls current = tls.current();
+        PeerTlsPolicy current = tls.current();
         if (current == null) {
             return true;
         }

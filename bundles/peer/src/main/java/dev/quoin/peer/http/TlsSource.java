@@ -1,27 +1,27 @@
 package dev.quoin.peer.http;
 
-import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The service {@link PeerTls}, which comes and goes with the bundle {@code endpoint}. Thread-safe. */
+/** The service {@link PeerTlsPolicy}, which comes and goes with the bundle {@code endpoint}. Thread-safe. */
 public final class TlsSource {
     /** In a container the member may start before the endpoint. */
     private static final int FIRST_SECONDS_MAX = 10;
 
     private final CountDownLatch first = new CountDownLatch(1);
-    private volatile @Nullable PeerTls service;
+    private volatile @Nullable PeerTlsPolicy service;
     private volatile boolean keyFile;
 
     /** A source that has its service, or will never get one. */
-    public static TlsSource of(@Nullable PeerTls service) {
+    public static TlsSource of(@Nullable PeerTlsPolicy service) {
         TlsSource source = new TlsSource();
         source.set(service);
         return source;
     }
 
-    public void set(@Nullable PeerTls next) {
+    public void set(@Nullable PeerTlsPolicy next) {
         service = next;
         first.countDown();
     }
@@ -31,21 +31,21 @@ public final class TlsSource {
         keyFile = expected;
     }
 
-    public @Nullable PeerTls current() {
+    public @Nullable PeerTlsPolicy current() {
         return service;
     }
 
-    PeerTls.Mode mode() {
-        PeerTls present = service;
+    PeerTlsPolicy.Mode mode() {
+        PeerTlsPolicy present = service;
         if (present != null) {
             return present.mode();
         }
-        return keyFile ? PeerTls.Mode.REQUIRED : PeerTls.Mode.BY_SCHEME;
+        return keyFile ? PeerTlsPolicy.Mode.REQUIRED : PeerTlsPolicy.Mode.BY_SCHEME;
     }
 
     /** As {@link #current}, but waits for the first service. */
     @Nullable
-    PeerTls await() {
+    PeerTlsPolicy await() {
         try {
             return first.await(FIRST_SECONDS_MAX, TimeUnit.SECONDS) ? service : null;
         } catch (InterruptedException e) {

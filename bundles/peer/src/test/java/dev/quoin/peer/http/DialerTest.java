@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.gocompat.net.Address;
@@ -137,7 +137,7 @@ final class DialerTest {
     }
 
     private CompletableFuture<PeerResponse> get(String url, String variable) {
-        PeerTls tls = PeerPort.tls(Map.of("peer-auto-tls", true, "data-dir", directory.toString()));
+        PeerTlsPolicy tls = PeerPort.tls(Map.of("peer-auto-tls", true, "data-dir", directory.toString()));
         ProxyRules rules = new ProxyRules(Map.of(variable, "http://u:p%40@127.0.0.1:" + proxy.getLocalPort()));
         Dialer dialer = new Dialer(loops, TlsSource.of(tls), new Gate(), rules);
         return new PooledRequests(() -> dialer).send(PeerRequest.get(url, "/raft", Duration.ofSeconds(60)));

@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.gocompat.net.ProxyRules;
@@ -81,7 +81,7 @@ final class PooledRequestsTest {
     @Test
     void aBurstBeginsFewTlsHandshakesAndSharesTheirFailure() throws Exception {
         AtomicInteger handshakes = new AtomicInteger();
-        PeerTls tls = PeerPort.observed(PeerPort.tls(Map.of()), port -> handshakes.incrementAndGet());
+        PeerTlsPolicy tls = PeerPort.observed(PeerPort.tls(Map.of()), port -> handshakes.incrementAndGet());
         Dialer secure = new Dialer(loops, TlsSource.of(tls), new Gate(), new ProxyRules(Map.of()));
         PooledRequests pooled = new PooledRequests(() -> secure);
         PeerRequest request = PeerRequest.get("https://127.0.0.1:" + member.getLocalPort(), "/", Duration.ofMinutes(5));

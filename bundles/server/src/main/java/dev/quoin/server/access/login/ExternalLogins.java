@@ -55,6 +55,7 @@ public final class ExternalLogins implements AutoCloseable {
     private final Authenticators authenticators;
     private final boolean allowRoot;
     private final LongSupplier wallMillis;
+    private final PasswordlessUsers passwordless = new PasswordlessUsers();
     private final GrantCache bearers;
     private final GrantCache sessions;
 
@@ -82,6 +83,11 @@ public final class ExternalLogins implements AutoCloseable {
     public static ExternalLogins none() {
         return new ExternalLogins(
                 new Authenticators(new ThreadExecutors()), false, () -> Long.MAX_VALUE, MemoryBudget.PROCESS);
+    }
+
+    /** The users that credentials may name. */
+    public PasswordlessUsers passwordless() {
+        return passwordless;
     }
 
     public boolean hasAuthenticators() {
@@ -260,9 +266,8 @@ public final class ExternalLogins implements AutoCloseable {
                     ? null
                     : "the user is root or has the root role, and --authenticator-allow-root is not set";
         }
-        // A user that callers share was named by the authenticator's settings, and not by whoever issued the
-        // credentials.
-        return grant.subject().isEmpty() && state.hasPassword(grant.user())
+        // A user that callers share was named by the authenticator's settings, and not by the issuer.
+        return grant.subject().isEmpty() && !passwordless.contains(grant.user())
                 ? "the user has a password; delete it, and add it again with --no-password"
                 : null;
     }

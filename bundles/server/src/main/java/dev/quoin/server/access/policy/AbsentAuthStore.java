@@ -144,11 +144,6 @@ public final class AbsentAuthStore implements AuthStore, AuthState {
     }
 
     @Override
-    public boolean hasPassword(String user) {
-        return false;
-    }
-
-    @Override
     public @Nullable List<Permission> permissionsOf(String role) {
         return null;
     }

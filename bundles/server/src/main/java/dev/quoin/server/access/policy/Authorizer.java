@@ -85,6 +85,7 @@ public final class Authorizer {
     public String apply(StoreTxn txn, InternalRaftRequest entry, long index) throws MemberException {
         String token = store.apply(txn, entry, index, rules());
         if (!entry.hasAuthenticate()) {
+            logins.passwordless().applied(entry);
             withdrawals.applied(entry, store.state());
         }
         return token;
@@ -93,6 +94,7 @@ public final class Authorizer {
     /** Takes the users and roles of a snapshot's store, before that replaces the former one. The apply thread. */
     public void reload(StateStore former, StateStore next) throws IOException {
         AuthState before = store.state();
+        logins.passwordless().load(next);
         store.reload(next);
         withdrawals.reloaded(before, store.state(), former, next);
     }

@@ -226,6 +226,16 @@ class ExternalLoginsTest {
     }
 
     @Test
+    void aLoadedStoreTellsWhichUsersHaveAPassword() throws Exception {
+        apply("auth_user_add { name: 'bob' password: 'p' }");
+        logins = new ExternalLogins(authenticators, false, clock::wallMillis, budget);
+        logins.passwordless().load(store);
+        assertThat(List.of("alice", "bob"))
+                .filteredOn(logins.passwordless()::contains)
+                .containsExactly("alice");
+    }
+
+    @Test
     void theSettingAllowsRoot() {
         logins = new ExternalLogins(authenticators, true, clock::wallMillis, budget);
         assertThat(use("of:root").response()).isEqualTo("root");
@@ -453,6 +463,8 @@ class ExternalLoginsTest {
     }
 
     private void apply(String entry) throws Exception {
-        auth.apply(store.begin(), TextFormat.parse(entry, InternalRaftRequest.class), 1, CompatibilityLevel.V3_5);
+        InternalRaftRequest request = TextFormat.parse(entry, InternalRaftRequest.class);
+        auth.apply(store.begin(), request, 1, CompatibilityLevel.V3_5);
+        logins.passwordless().applied(request);
     }
 }

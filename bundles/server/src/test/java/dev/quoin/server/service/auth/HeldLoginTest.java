@@ -68,6 +68,7 @@ class HeldLoginTest {
             auth.apply(store.begin(), TextFormat.parse(entry, InternalRaftRequest.class), 1, CompatibilityLevel.V3_5);
         }
         ExternalLogins logins = new ExternalLogins(authenticators, false, clock::wallMillis, new MemoryBudget(8 << 20));
+        logins.passwordless().load(store);
         authorizer = new Authorizer(auth, logins, () -> null, false, level -> true);
         filter = new AuthorizationFilter(
                 authorizer, null, () -> 0, filters, new FilterSettings(() -> null), executors, Meters.NONE);
