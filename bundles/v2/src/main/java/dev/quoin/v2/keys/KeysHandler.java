@@ -91,8 +91,8 @@ public final class KeysHandler implements AutoCloseable {
         if (!request.getMethod().equals("GET")) {
             return outcome;
         }
-        return outcome.handle((result, failure) -> permitted.get())
-                .thenCompose(check -> check)
+        return outcome.handle((result, failure) -> true)
+                .thenCompose(ended -> permitted.get())
                 .thenCompose(allowed -> allowed ? outcome : CompletableFuture.completedFuture(Optional.empty()));
     }
 

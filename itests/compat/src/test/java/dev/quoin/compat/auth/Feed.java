@@ -15,6 +15,8 @@ final class Feed implements Flow.Subscriber<String>, WebSocket.Listener {
 
     final CompletableFuture<String> ended = new CompletableFuture<>();
     final Interface way;
+
+    @SuppressWarnings("JdkObsolete") // written and read by different threads
     private final StringBuffer received = new StringBuffer();
 
     Feed(Interface way) {
