@@ -270,7 +270,7 @@
                 </resource>
                 <resource>
                   <directory>tools/operator/src/main/kubernetes/crds</directory>
-                  <targetPath>kubernetes/helm/etcd-operator/crds</targetPath>
+                  <targetPath>kubernetes/helm/etcd-operator/definitions</targetPath>
                 </resource>
               </resources>
             </configuration>

@@ -30,6 +30,9 @@ monitoring:
   # The labels by which your Prometheus selects monitors and rules.
   labels: {}
 
+# Whether "helm install" creates the CRDs that are missing. It never changes one that exists.
+installCRDs: true
+
 rbac:
   create: true
 serviceAccount:

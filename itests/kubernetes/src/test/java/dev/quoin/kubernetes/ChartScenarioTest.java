@@ -89,7 +89,8 @@ final class ChartScenarioTest {
     /** The objects by kind. */
     private Map<String, JsonNode> render(String values) throws IOException {
         Path file = Files.writeString(directory.resolve("values.yaml"), values);
-        String all = run("helm", "template", "test", Programs.CHART, "--namespace=good", "--values=" + file);
+        String all =
+                run("helm", "template", "test", Programs.CHART, "--namespace=good", "--no-hooks", "--values=" + file);
         return YAML.readerFor(JsonNode.class).<JsonNode>readValues(all).readAll().stream()
                 .collect(Collectors.toMap(object -> object.path("kind").asText(), object -> object));
     }

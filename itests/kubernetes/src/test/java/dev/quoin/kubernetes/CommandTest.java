@@ -57,7 +57,7 @@ final class CommandTest {
             assertThat(Files.readString(Programs.MANIFESTS.resolve(file))).doesNotContain("${");
         }
         Path chart = Programs.MANIFESTS.resolve("helm/etcd-operator");
-        assertThat(chart.resolve("crds/etcdclusters.yaml")).isRegularFile();
+        assertThat(chart.resolve("definitions/etcdclusters.yaml")).isRegularFile();
         assertThat(chart.resolve("cluster-role-template.yaml")).isRegularFile();
     }
 

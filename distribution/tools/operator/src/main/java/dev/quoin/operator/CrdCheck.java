@@ -128,7 +128,8 @@ final class CrdCheck {
         }
     }
 
-    private static void compare(String path, JsonNode own, JsonNode installed, List<String> missing) {
+    /** Adds the fields of one schema that the other lacks. */
+    static void compare(String path, JsonNode own, JsonNode installed, List<String> missing) {
         own.path("properties").properties().forEach(field -> {
             JsonNode counterpart = installed.path("properties").path(field.getKey());
             if (counterpart.isMissingNode()) {

@@ -1,11 +1,15 @@
 package dev.quoin.operator;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
@@ -19,11 +23,31 @@ final class Crds {
         try (InputStream yaml = open(type)) {
             var definition =
                     kubernetes.apiextensions().v1().customResourceDefinitions().load(yaml);
-            definition.fieldManager("etcd-operator").forceConflicts().serverSideApply();
+            CustomResourceDefinition installed = definition.get();
+            if (installed == null || !isNewer(installed, definition.item())) {
+                definition.fieldManager("etcd-operator").forceConflicts().serverSideApply();
+            }
             definition.waitUntilCondition(Crds::established, ESTABLISH_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Releases only add fields. The operators of other namespaces may need those of a later release. */
+    static boolean isNewer(CustomResourceDefinition installed, CustomResourceDefinition own) {
+        return lacksFields(own, installed) && !lacksFields(installed, own);
+    }
+
+    private static boolean lacksFields(CustomResourceDefinition definition, CustomResourceDefinition of) {
+        List<String> missing = new ArrayList<>();
+        CrdCheck.compare("", schema(of), schema(definition), missing);
+        return !missing.isEmpty();
+    }
+
+    private static JsonNode schema(CustomResourceDefinition definition) {
+        return new KubernetesSerialization()
+                .convertValue(definition, JsonNode.class)
+                .at("/spec/versions/0/schema/openAPIV3Schema");
     }
 
     static InputStream open(Class<? extends HasMetadata> type) {

@@ -1,5 +1,6 @@
 package dev.quoin.operator;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -12,6 +13,7 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.restore.EtcdRestore;
 import dev.quoin.operator.runtime.Metrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -64,6 +66,30 @@ final class CrdCheckTest {
         backupTable.set(
                 "columnDefinitions",
                 new YAMLMapper().readTree(Crds.open(EtcdBackup.class)).at("/spec/versions/0/additionalPrinterColumns"));
+    }
+
+    @Test
+    void theOperatorLeavesOnlyTheCrdOfALaterReleaseAsItIs() throws IOException {
+        String yaml = new String(Crds.open(EtcdBackup.class).readAllBytes(), UTF_8);
+        CustomResourceDefinition own = definition(yaml);
+        CustomResourceDefinition older = definition(yaml);
+        older.getSpec()
+                .getVersions()
+                .get(0)
+                .getSchema()
+                .getOpenAPIV3Schema()
+                .getProperties()
+                .remove("status");
+
+        assertThat(Crds.isNewer(own, older)).isTrue();
+        assertThat(Crds.isNewer(older, own)).isFalse();
+        assertThat(Crds.isNewer(own, own)).isFalse();
+        assertThat(Crds.isNewer(definition(yaml.replace(" held:", " other:")), own))
+                .isFalse();
+    }
+
+    private CustomResourceDefinition definition(String yaml) {
+        return client.getKubernetesSerialization().unmarshal(yaml, CustomResourceDefinition.class);
     }
 
     @AfterEach
