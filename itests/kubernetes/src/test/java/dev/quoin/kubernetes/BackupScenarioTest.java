@@ -60,7 +60,10 @@ final class BackupScenarioTest extends BackupFixture {
         s3.put(old, new byte[1]);
         s3.put(foreign, new byte[1]);
         KUBERNETES.apply(NAMESPACE, example("backup").replace("3600", "10").replace("maxBackups: 24", "maxBackups: 2"));
-        eventually("two backups").untilAsserted(() -> assertThat(s3.keys()).doesNotContain(old));
+        String first =
+                eventually("a backup").until(() -> status("etcdbackup/example-hourly", "path"), it -> !it.isEmpty());
+        eventually("its deletion")
+                .untilAsserted(() -> assertThat(s3.keys()).doesNotContain(first.substring(Minio.BUCKET.length() + 1)));
         kubectl("patch", "etcdbackup", "example-hourly", "--type=merge", "-p", """
                 {"spec": {"backupPolicy": {"backupIntervalInSecond": 3600}}}""");
         eventually("the edit")
@@ -68,9 +71,9 @@ final class BackupScenarioTest extends BackupFixture {
                         .equals("2"));
         awaitPhase("etcdbackup/example-hourly", "Succeeded");
         assertThat(s3.keys())
-                .filteredOn(key -> key.startsWith("etcd/") && !key.contains(".cluster-"))
-                .hasSize(3)
-                .contains(foreign);
+                .filteredOn(key -> key.startsWith("etcd/") && !key.matches(".*\\.(cluster|by)-.*"))
+                .hasSize(4)
+                .contains(old, foreign);
         assertThat(kubectl("get", "etcdbackups")).containsPattern("example-hourly +S3 +3600 +Succeeded +11 ");
         String metrics =
                 "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";

@@ -47,6 +47,9 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     /** Each needs room for a snapshot in the work directory, and one of the operator's threads. */
     private static final int CONCURRENT_BACKUPS_MAX = 2;
 
+    /** Of a random UID. The names of records must stay within the 255 bytes that a volume allows. */
+    private static final int OPERATOR_ID_CHARS = 8;
+
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration ARCHIVER_POLL = Duration.ofSeconds(5);
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
@@ -236,6 +239,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private BackupRun.Saved save(EtcdBackup backup, BackupSpec spec, Instant started)
             throws IOException, InvalidSpecException {
         String namespace = backup.getMetadata().getNamespace();
+        String operator =
+                scope.identity(kubernetes).orElse(backup.getMetadata().getUid()).substring(0, OPERATOR_ID_CHARS);
         Transfer transfer = new Transfer(
                 spec.timeout(), text -> write(backup, backup.status().progress(BackupStatus.RUNNING, text)));
         try (ArchiveStore store = stores.open(spec.location(), namespace);
@@ -248,7 +253,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             }
             try {
                 paths.acquire(backup, spec);
-                BackupRun.Saved saved = new BackupRun(spec, store, transfer, work)
+                BackupRun.Saved saved = new BackupRun(spec, store, transfer, work, operator)
                         .store(upload, backup.status(), restoredAt(upload.taken.clusterId()));
                 upload.deleteFile();
                 return saved;

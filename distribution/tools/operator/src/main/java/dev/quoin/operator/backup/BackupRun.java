@@ -45,6 +45,7 @@ final class BackupRun {
     private final ArchiveStore store;
     private final Transfer transfer;
     private final WorkDirectory work;
+    private final String operator;
 
     /**
      * A verified backup.
@@ -57,7 +58,9 @@ final class BackupRun {
             Holds.Summary holds,
             @Nullable String warning) {}
 
-    BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer, WorkDirectory work) {
+    /** @param operator tells this operator from others, whose files it never deletes */
+    BackupRun(BackupSpec spec, ArchiveStore store, Transfer transfer, WorkDirectory work, String operator) {
+        this.operator = operator;
         this.work = work;
         this.spec = spec;
         this.store = store;
@@ -94,10 +97,13 @@ final class BackupRun {
         SnapshotSource.Taken taken = upload.taken;
         long revision = taken.snapshot().revision();
         BackupSeries series = new BackupSeries(spec.location().key());
-        String key = spec.periodic() ? series.name(revision, upload.time) : series.key();
         Holds holds = new Holds(store, spec, previous);
         try {
             holds.read();
+            while (spec.periodic() && holds.isForeign(series.name(revision, upload.time), operator)) {
+                upload.time = upload.time.plusSeconds(1);
+            }
+            String key = spec.periodic() ? series.name(revision, upload.time) : series.key();
             if (upload.setAside != null) {
                 holds.hold(upload.setAside);
             }
@@ -106,6 +112,7 @@ final class BackupRun {
             }
             if (!upload.stored && spec.periodic()) {
                 holds.recordCluster(taken.clusterId(), upload.time.minusSeconds(1));
+                holds.recordWriter(key, operator);
                 put(key, taken.snapshot());
             } else if (!upload.stored) {
                 replace(series, upload, holds);
@@ -203,7 +210,7 @@ final class BackupRun {
     private @Nullable String retain(Holds holds, String key, long revision) {
         try {
             if (spec.periodic() && spec.maxBackups() > 0) {
-                expire(holds.unheld(key).stream()
+                expire(holds.unheld(key, operator).stream()
                         .filter(file -> file.revision() <= revision)
                         .skip(spec.maxBackups() - 1)
                         .map(BackupSeries.File::name)
@@ -232,6 +239,7 @@ final class BackupRun {
                 try {
                     store.delete(key);
                     upload.stored = false;
+                    store.delete(Holds.writerRecord(key, operator));
                 } catch (IOException alsoFailed) {
                     e.addSuppressed(alsoFailed);
                 }
@@ -247,6 +255,7 @@ final class BackupRun {
             transfer.begin("deleting old backups");
             try {
                 store.delete(expired.get(i));
+                store.delete(Holds.writerRecord(expired.get(i), operator));
             } catch (IOException e) {
                 failures.add(e);
             }

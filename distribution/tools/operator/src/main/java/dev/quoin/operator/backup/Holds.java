@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The backups at one path that are held, because each was the last before the cluster's ID changed or its revision fell.
  *
- * <p>The evidence is in the store, as records that the operator's {@code FORMAT.md} describes. They are never changed or
- * deleted, so the state of a Kubernetes object can add a hold or end an alert, but cannot end a hold.
+ * <p>The evidence is in the store, as records that the operator's {@code FORMAT.md} describes. Those of holds are never
+ * changed or deleted, so the state of a Kubernetes object can add a hold or end an alert, but cannot end a hold.
  */
 final class Holds {
     private static final String HELD = ".held";
     private static final String ACCEPTED = ".accepted";
     private static final String COPY = ".copy";
+    private static final String WRITER = ".by-";
     private static final byte[] RECORD =
             "A record of etcd-operator. See \"Held backups\" in kubernetes-backup.md.\n".getBytes(UTF_8);
 
@@ -158,6 +159,21 @@ final class Holds {
         write(name + COPY);
     }
 
+    /** The name of the record that a periodic backup's file was written by an operator. */
+    static String writerRecord(String name, String operator) {
+        return name + WRITER + operator;
+    }
+
+    /** Call it before the upload. */
+    void recordWriter(String name, String operator) throws IOException {
+        write(writerRecord(name, operator));
+    }
+
+    /** Whether the listing has a file of this name that the operator did not write. */
+    boolean isForeign(String name, String operator) {
+        return listed() && names.contains(name) && !names.contains(writerRecord(name, operator));
+    }
+
     /** Records the cluster that gives the backups after a time, unless it is known. Call it after the holds. */
     void recordCluster(String clusterId, Instant after) throws IOException {
         Optional<File> previous = clusters().stream().findFirst().map(Cluster::after);
@@ -210,13 +226,13 @@ final class Holds {
                 held.stream().filter(file -> !isAccepted(file)).count());
     }
 
-    /** The files that retention sees, newest first. The new backup stays even if others have later times. */
-    List<File> unheld(String key) throws IOException {
+    /** The operator's own files that retention sees, newest first. The new backup stays even if others have later times. */
+    List<File> unheld(String key, String operator) throws IOException {
         if (listingFailure != null) {
             throw listingFailure;
         }
         return others(key).stream()
-                .filter(file -> !names.contains(file.name() + HELD))
+                .filter(file -> !names.contains(file.name() + HELD) && !isForeign(file.name(), operator))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,19 @@ import org.jspecify.annotations.Nullable;
 public record Scope(String namespace, String podName, boolean clusterWide) {
     public static final String ANNOTATION = EtcdCluster.GROUP + "/scope";
     public static final String CLUSTER_WIDE = "clusterwide";
+
+    /** The Lease in the operator's namespace that its active replica holds. */
+    public static final String LEASE = "etcd-operator";
+
+    /** What tells this operator from all others, whichever of its pods is active: the UID of its Lease. */
+    public Optional<String> identity(KubernetesClient kubernetes) {
+        return Optional.ofNullable(kubernetes
+                        .leases()
+                        .inNamespace(namespace)
+                        .withName(LEASE)
+                        .get())
+                .map(lease -> lease.getMetadata().getUid());
+    }
 
     /** A cluster-wide operator manages only annotated clusters, and a namespaced operator only the others. */
     public boolean manages(HasMetadata resource) {

@@ -89,6 +89,7 @@ final class BackupReconcilerTest {
     void reset() {
         API.clear();
         API.secret("store", S3.secret());
+        API.apply("Lease", Scope.LEASE, "{}");
         S3.reset();
     }
 
@@ -128,7 +129,7 @@ final class BackupReconcilerTest {
                 "etcd/db_v1_2019-01-01-00:00:00/file",
                 "etcd/db_v2_v1_2019-01-01-00:00:00");
         others.forEach(key -> S3.objects.put(key, new byte[1]));
-        S3.objects.put(OLD, new byte[1]);
+        putOwn(OLD);
         create("b", HOURLY);
 
         assertThat(reconcile("b")).contains(Duration.ofHours(1));
@@ -143,6 +144,26 @@ final class BackupReconcilerTest {
         assertThat(files().stream().filter(key -> !others.contains(key)))
                 .containsExactly("etcd/db_v3_2030-01-02-03:04:05", "etcd/db_v3_2030-01-02-04:04:05");
         assertThat(S3.objects.keySet()).containsAll(others);
+    }
+
+    @Test
+    void twoOperatorsWithOnePathDeleteAndReplaceOnlyWhatEachWrote() {
+        S3.objects.put(OLD, new byte[1]);
+        create("b", HOURLY);
+        backUpHourly(etcd, 3);
+        List<String> others = files();
+        assertThat(others).hasSize(3).contains(OLD);
+
+        API.remove("etcdbackups/b");
+        API.remove("leases/" + Scope.LEASE);
+        API.apply("Lease", Scope.LEASE, "{}");
+        create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
+        reconcile("b");
+        assertThat(files()).containsAll(others).hasSize(4);
+        backUpHourly(etcd, 2);
+
+        assertThat(files()).containsAll(others).hasSize(4);
+        assertThat(S3.objects.keySet()).filteredOn(key -> key.contains(".by-")).hasSize(3);
     }
 
     @Test
@@ -254,8 +275,8 @@ final class BackupReconcilerTest {
     void aHoldOfRelease14IsRecordedBeforeTheNextBackup() {
         create("b", HOURLY);
         backUpHourly(etcd, 1);
-        S3.objects.keySet().retainAll(files());
-        S3.objects.put(OLD, new byte[1]);
+        S3.objects.keySet().removeIf(key -> key.contains(".cluster-"));
+        putOwn(OLD);
         API.apply("EtcdBackup", "b", "status: {held: ['backups/" + OLD + "']}");
         reconcile("b");
 
@@ -274,7 +295,7 @@ final class BackupReconcilerTest {
         create("b", "{backupIntervalInSecond: 3600}");
         backUpHourly(etcd, 1);
         String last = status("b").path("path").asText();
-        S3.objects.put("etcd/db_v1_2099-01-01-00:00:00", new byte[1]);
+        putOwn("etcd/db_v1_2099-01-01-00:00:00");
         pretendAnotherCluster();
         backUpHourly(etcd, 1);
         assertThat(S3.objects).containsKey(key(last) + ".held");
@@ -284,7 +305,7 @@ final class BackupReconcilerTest {
     void theHighestRevisionIsHeldAlsoIfAnEarlierReleaseHasStoredLowerOnesSince() {
         String lost = "etcd/db_v9_2019-01-01-00:00:00";
         S3.objects.put(lost, new byte[1]);
-        S3.objects.put(OLD, new byte[1]);
+        putOwn(OLD);
         create("b", HOURLY);
         backUpHourly(etcd, 1);
         assertHeld("backups/" + lost);
@@ -438,7 +459,7 @@ final class BackupReconcilerTest {
         S3.writeOnce = true;
         create("b", "{backupIntervalInSecond: 3600}");
         backUpHourly(etcd, 3);
-        assertThat(S3.objects).hasSize(4);
+        assertThat(S3.objects).hasSize(7);
         String last = status("b").path("path").asText();
         backUpHourly(lagging, 2);
         assertHeld(last);
@@ -569,10 +590,18 @@ final class BackupReconcilerTest {
                         .formatted(EtcdCluster.RESTORED_AT_ANNOTATION, time, clusterId));
     }
 
+    /** Stores a file as this operator has written it earlier. */
+    private static void putOwn(String key) {
+        String operator =
+                API.get("leases/" + Scope.LEASE).at("/metadata/uid").asText().substring(0, 8);
+        S3.objects.put(key, new byte[1]);
+        S3.objects.put(Holds.writerRecord(key, operator), new byte[1]);
+    }
+
     /** The keys without the operator's records. */
     private static List<String> files() {
         return S3.objects.keySet().stream()
-                .filter(key -> !key.matches(".*\\.(held|accepted|copy|cluster-\\w+)"))
+                .filter(key -> !key.matches(".*\\.(held|accepted|copy|(cluster|by)-\\w+)"))
                 .toList();
     }
 
@@ -586,7 +615,7 @@ final class BackupReconcilerTest {
 
     @Test
     void newBackupSurvivesFilesFromTheFuture() {
-        S3.objects.put("etcd/db_v1_2099-01-01-00:00:00", new byte[1]);
+        putOwn("etcd/db_v1_2099-01-01-00:00:00");
         create("b", "{backupIntervalInSecond: 60, maxBackups: 1}");
         reconcile("b");
         assertThat(files()).containsExactlyInAnyOrder("etcd/db_v3_2030-01-02-03:04:05");
@@ -594,7 +623,7 @@ final class BackupReconcilerTest {
 
     @Test
     void backupThatTheStoreDamagesDoesNotCountAndDisplacesNothing() {
-        S3.objects.put(OLD, new byte[1]);
+        putOwn(OLD);
         S3.damage = bytes -> Arrays.copyOf(bytes, bytes.length - 1);
         create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
 
@@ -653,8 +682,8 @@ final class BackupReconcilerTest {
 
     @Test
     void oneLockedFileDoesNotKeepTheOthers() {
-        S3.objects.put(OLD, new byte[1]);
-        S3.objects.put(OLD.replace("2020", "2021"), new byte[1]);
+        putOwn(OLD);
+        putOwn(OLD.replace("2020", "2021"));
         S3.refused = request -> request.path.endsWith(OLD);
         create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
         reconcile("b");
@@ -664,7 +693,7 @@ final class BackupReconcilerTest {
 
     @Test
     void failureToDeleteIsAWarning() {
-        S3.objects.put(OLD, new byte[1]);
+        putOwn(OLD);
         S3.refused = request -> request.method.equals("DELETE");
         create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
         reconcile("b");
