@@ -95,7 +95,6 @@ spec:
     static:
       member: {peerSecret: secure-peer, serverSecret: secure-server}
       operatorSecret: secure-operator
-      mountOperatorSecret: false
   pod:
     resources:
       requests: {cpu: 500m, memory: 2Gi}

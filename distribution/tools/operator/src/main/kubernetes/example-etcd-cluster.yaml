@@ -19,7 +19,7 @@ spec:
     resources:
       requests: {cpu: 500m, memory: 2Gi}
       limits: {memory: 2Gi}
-    # Without compaction every revision is kept, until the cluster refuses writes.
+    # The rest is what a new cluster gets by default.
     etcdEnv:
     - {name: ETCD_AUTO_COMPACTION_MODE, value: periodic}
     - {name: ETCD_AUTO_COMPACTION_RETENTION, value: 1h}

@@ -48,15 +48,15 @@ spec:
                 description: The number of members, from 1 to 9.
                 type: integer
               repository:
-                description: The image without a tag. Default quay.io/coreos/etcd.
+                description: The image without a tag. Default quay.io/coreos/etcd, if version is set.
                 type: string
               version:
                 description: >-
-                  Without image, members run <repository>:v<version>, by default 3.2.13. A version of etcd is also the default of
-                  compatibilityLevel.
+                  Without image, members run <repository>:v<version>. Default 3.2.13, if repository is set. A version of etcd is also the
+                  default of compatibilityLevel.
                 type: string
               image:
-                description: The image with a tag, a digest or both. It takes the place of <repository>:v<version>.
+                description: The image with a tag, a digest or both. It takes the place of <repository>:v<version>. Without all three, a new cluster gets the operator's own image.
                 type: string
               compatibilityLevel:
                 description: >-
@@ -123,7 +123,7 @@ spec:
                         description: A Secret whose ca.crt replaces the authorities in serverSecret and operatorSecret.
                         type: string
                       mountOperatorSecret:
-                        description: Whether the members' pods mount operatorSecret, which they do not need. Default true.
+                        description: Whether the members' pods mount operatorSecret, which they do not need. Default false for a new cluster.
                         type: boolean
               pod:
                 description: How pods are made. A change replaces the members one at a time.
@@ -141,7 +141,7 @@ spec:
                     additionalProperties: {type: string}
                   affinity: {type: object, x-kubernetes-preserve-unknown-fields: true}
                   antiAffinity:
-                    description: Requires a separate node for each member, unless affinity is set.
+                    description: Requires a separate node for each member, unless affinity is set. Without it, the members of a new cluster prefer separate nodes.
                     type: boolean
                   resources: {type: object, x-kubernetes-preserve-unknown-fields: true}
                   tolerations:
@@ -178,7 +178,7 @@ spec:
                         value: {type: string}
                         valueFrom: {type: object, x-kubernetes-preserve-unknown-fields: true}
                   persistentVolumeClaimSpec:
-                    description: A claim for each member. Without it the data is in an emptyDir.
+                    description: A claim for each member, which outlives the EtcdCluster. For a new cluster, the default is 13Gi of the default storage class.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   securityContext:

@@ -37,7 +37,7 @@ spec:
             description: What to restore, and where from. The operator reports an invalid value in status.reason.
             type: object
             properties:
-              id: {type: string, description: "A name of your choice. A restore with this id runs once for its cluster, however often it is created."}
+              id: {type: string, description: "A name of your choice. A restore with this id runs once for its cluster, however often it is created. Without one, it runs once for its name and backup."}
               etcdCluster:
                 type: object
                 properties:

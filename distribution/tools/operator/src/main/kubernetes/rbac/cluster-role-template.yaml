@@ -28,7 +28,7 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get, create, patch, update]
-# Needed only for TLS, backups and restores.
+# For the file that closes the peer port, and for TLS, backups and restores.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, delete]

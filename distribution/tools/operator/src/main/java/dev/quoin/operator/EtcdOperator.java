@@ -6,11 +6,11 @@ import dev.quoin.operator.backup.EtcdBackup;
 import dev.quoin.operator.cluster.ClusterReconciler;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.restore.EtcdRestore;
-import dev.quoin.operator.restore.OperatorPod;
 import dev.quoin.operator.restore.RestoreReconciler;
 import dev.quoin.operator.restore.Rollback;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.Stores;
 import dev.quoin.operator.storage.WorkDirectory;
@@ -34,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Wires the reconcilers to the Java Operator SDK. They run only while this process holds the Lease. */
 final class EtcdOperator {
-    private static final String LEASE = "etcd-operator";
     private static final int CONCURRENT_RECONCILES_MAX = 16;
     private static final int CRD_CHECK_SECONDS = 30;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -43,6 +42,7 @@ final class EtcdOperator {
     private final Flags flags;
     private final Scope scope;
     private final Events events;
+    private final OperatorPod self;
     private final Metrics metrics = new Metrics();
 
     EtcdOperator(KubernetesClient kubernetes, Flags flags, Scope scope) {
@@ -50,6 +50,11 @@ final class EtcdOperator {
         this.flags = flags;
         this.scope = scope;
         this.events = new Events(kubernetes, scope.podName());
+        this.self = new OperatorPod(
+                kubernetes,
+                scope,
+                flags.backups().restoreImage(),
+                flags.backups().restoreAddress());
     }
 
     void start() throws IOException {
@@ -90,7 +95,7 @@ final class EtcdOperator {
         register(
                 operator,
                 EtcdCluster.class,
-                new ClusterReconciler(kubernetes, scope, events, metrics, new Rollback(kubernetes, events)));
+                new ClusterReconciler(kubernetes, self, events, metrics, new Rollback(kubernetes, events)));
     }
 
     private <R extends HasMetadata> void register(Operator operator, Class<R> type, Reconciler<R> reconciler) {
@@ -110,7 +115,6 @@ final class EtcdOperator {
         Stores stores = new Stores(kubernetes, settings.directory(), settings.ambientCredentials());
         WorkDirectory work = new WorkDirectory(Path.of(
                 System.getProperty("java.io.tmpdir"), "etcd-operator-" + scope.namespace() + "-" + scope.podName()));
-        OperatorPod self = new OperatorPod(kubernetes, scope, settings.restoreImage(), settings.restoreAddress());
         InstantSource clock = InstantSource.system();
         register(operator, EtcdBackup.class, new BackupReconciler(kubernetes, scope, metrics, stores, work, clock));
         register(
@@ -123,7 +127,7 @@ final class EtcdOperator {
     private Lease lease() {
         return new LeaseBuilder()
                 .withNewMetadata()
-                .withName(LEASE)
+                .withName(Scope.LEASE)
                 .withNamespace(scope.namespace())
                 .endMetadata()
                 .build();
@@ -136,7 +140,7 @@ final class EtcdOperator {
             leader.set(1);
             events.normal(lease(), "LeaderElection", scope.podName() + " became leader");
         };
-        return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
+        return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(Scope.LEASE)
                 .withLeaseNamespace(scope.namespace())
                 .withIdentity(scope.podName())
                 .withLeaderCallbacks(new LeaderCallbacks(elected, () -> leader.set(0), identity -> {}))

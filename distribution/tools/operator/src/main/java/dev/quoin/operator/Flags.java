@@ -33,7 +33,8 @@ record Flags(
               -listen-addr string
                     Address on which to serve /metrics and /readyz (default "0.0.0.0:8080")
               -restore-image string
-                    Quoin image that restores a backup in the first pod (default: the operator's own)
+                    Quoin image that restores a backup in the first pod, and that new clusters get if they name none
+                    (default: the operator's own)
               -restore-listen-addr string
                     Address on which to serve a backup to the pod that restores it (default "0.0.0.0:19999")
               -version

@@ -1,15 +1,13 @@
 package dev.quoin.operator;
 
 import dev.quoin.operator.restore.RestoreMember;
+import dev.quoin.operator.runtime.Build;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
-import java.util.Objects;
-import java.util.Properties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,14 +74,10 @@ public final class Main {
         return value;
     }
 
-    private static List<String> version() throws IOException {
-        Properties build = new Properties();
-        try (InputStream file = Objects.requireNonNull(Main.class.getResourceAsStream("build.properties"))) {
-            build.load(file);
-        }
-        String revision = build.getProperty("revision", "");
+    private static List<String> version() {
+        String revision = Build.property("revision");
         return List.of(
-                "etcd-operator Version: " + build.getProperty("version"),
+                "etcd-operator Version: " + Build.property("version"),
                 "Git SHA: " + (revision.isEmpty() ? "Not provided" : revision),
                 "Java Version: " + Runtime.version(),
                 "Java OS/Arch: " + System.getProperty("os.name") + "/" + System.getProperty("os.arch"));

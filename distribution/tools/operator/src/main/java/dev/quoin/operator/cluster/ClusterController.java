@@ -2,6 +2,7 @@ package dev.quoin.operator.cluster;
 
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.ClusterStatus;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.plan.ClusterState;
@@ -9,6 +10,7 @@ import dev.quoin.operator.plan.Planner;
 import dev.quoin.operator.plan.Step;
 import dev.quoin.operator.plan.UnhealthyTimer;
 import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -44,6 +46,7 @@ final class ClusterController {
 
     private final KubernetesClient kubernetes;
     private final Scope scope;
+    private final ClusterDefaults defaults;
     private final Events events;
     private final ClusterMetrics metrics;
     private final EtcdAdmin.Connector connector;
@@ -55,14 +58,15 @@ final class ClusterController {
 
     ClusterController(
             KubernetesClient kubernetes,
-            Scope scope,
+            OperatorPod operator,
             Events events,
             ClusterMetrics metrics,
             EtcdAdmin.Connector connector,
             Restores restores,
             InstantSource clock) {
         this.kubernetes = kubernetes;
-        this.scope = scope;
+        this.scope = operator.scope();
+        this.defaults = new ClusterDefaults(kubernetes, operator);
         this.events = events;
         this.metrics = metrics;
         this.connector = connector;
@@ -123,13 +127,14 @@ final class ClusterController {
         if (!restore.isEmpty()) {
             status.restoring(restore);
         }
+        ClusterObjects objects = new ClusterObjects(kubernetes, cluster);
+        objects.disownClaims();
         if (!NAME.matcher(cluster.getMetadata().getName()).matches()) {
             throw new InvalidSpecException(
                     "metadata.name", "must start with a letter and have at most 56 letters, digits and hyphens");
         }
-        ClusterSpec spec = ClusterSpec.parse(cluster.getSpec());
+        ClusterSpec spec = defaults.specOf(cluster);
         status.paused(spec.paused());
-        ClusterObjects objects = new ClusterObjects(kubernetes, cluster);
         if (!restore.isEmpty() || !spec.paused()) {
             objects.ensureServices(spec.pod()).ifPresent(status::invalid);
         }
@@ -158,8 +163,7 @@ final class ClusterController {
                     "waiting for the pods of a previous cluster of this name to be deleted; delete those on lost nodes with --force");
             return WAITING;
         }
-        Map<String, PersistentVolumeClaim> claims = objects.owned(objects.labeled(PersistentVolumeClaim.class));
-        claims.values().removeIf(HasMetadata::isMarkedForDeletion);
+        Map<String, PersistentVolumeClaim> claims = objects.claims();
         // Before any step, so that a new member has the history before an old one leaves.
         restores.copyHistory(
                 cluster,
@@ -169,8 +173,12 @@ final class ClusterController {
             objects.annotate(cluster, Map.of(Labels.SECURITY_DEFAULTS, "false"));
             return AFTER_STEP;
         }
+        if (status.bootstrapped() && ClusterDefaults.isMissingIn(cluster, spec.defaults())) {
+            objects.annotate(
+                    cluster, Map.of(Defaults.ANNOTATION, spec.defaults().annotation()));
+        }
         try {
-            objects.requireMemberSecrets(spec.tls());
+            objects.ensureMemberSecrets(spec.tls());
         } catch (InvalidSpecException e) {
             // Running members keep their files, so only the steps that need a Secret are refused.
             status.invalid(String.valueOf(e.getMessage()));

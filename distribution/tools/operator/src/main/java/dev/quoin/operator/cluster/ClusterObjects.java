@@ -88,11 +88,35 @@ public final class ClusterObjects {
         return owned;
     }
 
-    /** The pods and claims that the cluster owns or will adopt, but not those of a deleted cluster of its name. */
+    /** The claims of the members by name, without those that are being deleted. An earlier EtcdCluster of this name may have left them. */
+    Map<String, PersistentVolumeClaim> claims() {
+        Map<String, PersistentVolumeClaim> claims = new TreeMap<>();
+        labeled(PersistentVolumeClaim.class).stream()
+                .filter(claim -> !claim.isMarkedForDeletion() && (owns(claim) || isMember(claim)))
+                .forEach(claim -> claims.put(claim.getMetadata().getName(), claim));
+        return claims;
+    }
+
+    /** Removes the owner that earlier operators gave a claim, with which Kubernetes would delete it. */
+    void disownClaims() {
+        claims().forEach((member, claim) -> {
+            List<OwnerReference> owners = claim.getMetadata().getOwnerReferences();
+            List<OwnerReference> others = owners.stream()
+                    .filter(owner -> !cluster.getKind().equals(owner.getKind()))
+                    .toList();
+            if (!others.equals(owners)) {
+                // The claims of coreos's operator lack the label.
+                claim.getMetadata().getLabels().put(Labels.NODE, member);
+                claim.getMetadata().setOwnerReferences(others);
+                kubernetes.resource(claim).update();
+            }
+        });
+    }
+
+    /** The {@link #claims}, and the pods that the cluster owns or will adopt, but not those of a deleted cluster of its name. */
     public List<HasMetadata> members() {
-        return Stream.<HasMetadata>concat(labeled(Pod.class).stream(), labeled(PersistentVolumeClaim.class).stream())
-                .filter(object -> owns(object) || (isMember(object) && isOrphan(object)))
-                .toList();
+        Stream<Pod> pods = labeled(Pod.class).stream().filter(pod -> owns(pod) || (isMember(pod) && isOrphan(pod)));
+        return Stream.<HasMetadata>concat(pods, claims().values().stream()).toList();
     }
 
     static boolean isMember(HasMetadata object) {
@@ -115,7 +139,7 @@ public final class ClusterObjects {
 
     /**
      * Reads the cluster again after the orphan, as Kubernetes's controllers do: the garbage collector may just have released
-     * that from this cluster, and would delete it with the cluster if it were adopted. The pass ends then, since a claim that
+     * that from this cluster, and would delete it with the cluster if it were adopted. The pass ends then, since a pod that
      * is left out would look lost.
      */
     private <T extends HasMetadata> T adopt(T object) {
@@ -140,7 +164,7 @@ public final class ClusterObjects {
                 Map.of("resourceVersion", object.getMetadata().getResourceVersion(), "annotations", annotations));
     }
 
-    /** Takes a claim out of the cluster, so that neither the operator nor the cluster's deletion deletes it. */
+    /** Takes a claim out of the cluster, so that the operator neither uses nor deletes it. */
     public void retain(PersistentVolumeClaim claim) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode().putNull("ownerReferences");
         Labels.of(cluster).keySet().forEach(metadata.putObject("labels").put(Labels.RETAINED_FROM, name)::putNull);
@@ -222,8 +246,11 @@ public final class ClusterObjects {
                 : String.valueOf(e.getMessage());
     }
 
-    /** Without them a member's pod would be accepted, but never start. */
-    public void requireMemberSecrets(ClusterSpec.Tls tls) throws InvalidSpecException {
+    /** Checks the user's Secrets, and makes the operator's. Without them a member's pod would be accepted, but never start. */
+    public void ensureMemberSecrets(ClusterSpec.Tls tls) throws InvalidSpecException {
+        if (tls.peerCaKey()) {
+            PeerCaKeySecret.ensure(this, cluster);
+        }
         requireSecret("spec.TLS.static.member.peerSecret", tls.peerSecret(), tls.peerCaSecret(), TlsKeys.PEER);
         requireSecret("spec.TLS.static.member.serverSecret", tls.serverSecret(), tls.clientCaSecret(), TlsKeys.SERVER);
         requireSecret(OPERATOR_SECRET, tls.operatorSecret(), tls.clientCaSecret(), TlsKeys.CLIENT);
@@ -252,13 +279,15 @@ public final class ClusterObjects {
         }
     }
 
+    Optional<Secret> findSecret(String secretName) {
+        return Optional.ofNullable(
+                kubernetes.secrets().inNamespace(namespace).withName(secretName).get());
+    }
+
     /** The Secret that a field of the spec names. */
     Secret secret(String field, String secretName, List<String> keys) throws InvalidSpecException {
-        Secret secret =
-                kubernetes.secrets().inNamespace(namespace).withName(secretName).get();
-        if (secret == null) {
-            throw new InvalidSpecException(field, "Secret " + secretName + " does not exist");
-        }
+        Secret secret = findSecret(secretName)
+                .orElseThrow(() -> new InvalidSpecException(field, "Secret " + secretName + " does not exist"));
         for (String key : keys) {
             if (secret.getData() == null || !secret.getData().containsKey(key)) {
                 throw new InvalidSpecException(field, "Secret " + secretName + " has no key " + key);

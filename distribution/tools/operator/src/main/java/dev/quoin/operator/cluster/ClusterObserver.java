@@ -3,13 +3,13 @@ package dev.quoin.operator.cluster;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.plan.MemberChecks.Content;
 import dev.quoin.operator.runtime.SecretData;
 import dev.quoin.operator.runtime.TlsKeys;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -106,9 +106,9 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
      * cannot be asked.
      */
     Observation withoutSpec() throws InvalidSpecException {
-        Map<String, Pod> pods = owned(Pod.class);
-        Map<String, PersistentVolumeClaim> claims = owned(PersistentVolumeClaim.class);
-        claims.values().removeIf(HasMetadata::isMarkedForDeletion);
+        Map<String, Pod> pods = objects.owned(
+                objects.labeled(Pod.class).stream().filter(objects::owns).toList());
+        Map<String, PersistentVolumeClaim> claims = objects.claims();
         String authSecret = cluster.getSpec() == null
                 ? ""
                 : cluster.getSpec().path("clientAuthSecret").asText("");
@@ -139,11 +139,6 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
                 .putObject("member")
                 .put("peerSecret", tls.peerSecret())
                 .put("serverSecret", tls.serverSecret());
-        return ClusterSpec.parse(spec);
-    }
-
-    private <T extends HasMetadata> Map<String, T> owned(Class<T> type) {
-        return objects.owned(
-                objects.labeled(type).stream().filter(objects::owns).toList());
+        return ClusterSpec.parse(spec, new Defaults(null, null, null, null, null, false, tls.peerCaKey(), false));
     }
 }

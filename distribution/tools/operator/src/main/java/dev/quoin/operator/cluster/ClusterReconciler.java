@@ -4,7 +4,7 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.MissedEvents;
-import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.runtime.OperatorPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.config.informer.Informer;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a pass when a cluster or one of its pods changes, and periodically. There is no finalizer: Kubernetes deletes a
- * cluster's objects by their owner references, also while no operator runs.
+ * cluster's pods and Services by their owner references, also while no operator runs.
  */
 @ControllerConfiguration(
         generationAwareEventProcessing = false,
@@ -37,10 +37,10 @@ public final class ClusterReconciler implements Reconciler<EtcdCluster> {
     private final MissedEvents<EtcdCluster> missed = new MissedEvents<>();
 
     public ClusterReconciler(
-            KubernetesClient kubernetes, Scope scope, Events events, Metrics metrics, Restores restores) {
+            KubernetesClient kubernetes, OperatorPod operator, Events events, Metrics metrics, Restores restores) {
         controller = new ClusterController(
                 kubernetes,
-                scope,
+                operator,
                 events,
                 new ClusterMetrics(metrics),
                 GrpcEtcdAdmin::connect,

@@ -21,6 +21,7 @@ final class EtcdContainer {
     static final int PEER_PORT = 2380;
     static final int METRICS_PORT = 2381;
     static final String PEER_TLS = "/etc/etcdtls/member/peer-tls";
+    static final String PEER_CA_KEY = PEER_TLS + "/" + PeerCaKeySecret.KEY;
     static final String SERVER_TLS = "/etc/etcdtls/member/server-tls";
     static final String CA_BUNDLE = "ca-bundle.crt";
 
@@ -86,7 +87,9 @@ final class EtcdContainer {
         command.addAll(identity);
         command.add("--listen-peer-urls=" + url(spec.tls().peer(), "0.0.0.0", PEER_PORT));
         command.add("--listen-client-urls=" + url(spec.tls().client(), "0.0.0.0", CLIENT_PORT));
-        if (spec.tls().peer()) {
+        if (spec.tls().peerCaKey()) {
+            command.add("--peer-ca-key-file=" + PEER_CA_KEY);
+        } else if (spec.tls().peer()) {
             command.addAll(tlsFlags("--peer-", PEER_TLS, "peer", spec.tls().peerCaSecret() != null));
         }
         if (spec.tls().client()) {

@@ -13,6 +13,9 @@ public final class Labels {
     static final String CLUSTER = "etcd_cluster";
     static final String NODE = "etcd_node";
 
+    /** Label of a pod that {@link MemberAffinity} spreads: a digest of its image, level and template. */
+    static final String BUILD = "etcd_build";
+
     /** Label of a claim that the named cluster has given up, and that only a person deletes. */
     public static final String RETAINED_FROM = EtcdCluster.GROUP + "/retained-from";
 
@@ -32,6 +35,9 @@ public final class Labels {
 
     /** On the first member's claim: the UID of the cluster that it bootstraps. */
     static final String SEED = EtcdCluster.GROUP + "/seed";
+
+    /** On the first member's claim: "true" until the cluster has had a quorum. Until then a new EtcdCluster of its name may go on founding. */
+    static final String FOUNDING = EtcdCluster.GROUP + "/founding";
 
     /** On the first member's pod: its {@code --initial-cluster-state}, read at each start of the container. */
     static final String CLUSTER_STATE = EtcdCluster.GROUP + "/initial-cluster-state";
@@ -86,11 +92,15 @@ public final class Labels {
     }
 
     static ObjectMetaBuilder metadata(EtcdCluster cluster, String name) {
+        return unowned(cluster, name).withOwnerReferences(owner(cluster));
+    }
+
+    /** For an object that Kubernetes must not delete with the cluster. */
+    static ObjectMetaBuilder unowned(EtcdCluster cluster, String name) {
         return new ObjectMetaBuilder()
                 .withName(name)
                 .withNamespace(cluster.getMetadata().getNamespace())
-                .addToLabels(of(cluster))
-                .withOwnerReferences(owner(cluster));
+                .addToLabels(of(cluster));
     }
 
     /** Empty if it is not set. */

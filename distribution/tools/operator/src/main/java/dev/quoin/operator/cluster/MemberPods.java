@@ -6,11 +6,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.model.PodPolicy;
-import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
@@ -31,7 +30,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the pods and claims of a cluster's members. */
 public final class MemberPods {
@@ -77,8 +75,15 @@ public final class MemberPods {
 
     /** What a member runs. A member that restarts on its claim keeps this, and gets the current policy. */
     private record Build(MemberImage image, String template, boolean securityDefaults) {
-        Map<String, String> annotations() {
+        String digest() {
+            return UUID.nameUUIDFromBytes((image.reference() + image.level() + template).getBytes(UTF_8))
+                    .toString();
+        }
+
+        Map<String, String> annotations(Defaults defaults) {
             return Map.of(
+                    Defaults.ANNOTATION,
+                    defaults.annotation(),
                     Labels.IMAGE,
                     image.reference(),
                     Labels.VERSION,
@@ -165,11 +170,11 @@ public final class MemberPods {
         return pod;
     }
 
-    /** The claim of a new member, if the spec asks for one. */
+    /** The claim of a new member, if the spec asks for one. It has no owner, so that it outlives the EtcdCluster. */
     public Optional<PersistentVolumeClaim> claim(String name) {
         return Optional.ofNullable(policy.persistentVolumeClaimSpec())
                 .map(claim -> new PersistentVolumeClaimBuilder()
-                        .withMetadata(Labels.metadata(cluster, name)
+                        .withMetadata(Labels.unowned(cluster, name)
                                 .addToLabels(Labels.NODE, name)
                                 .addToAnnotations(annotations())
                                 .build())
@@ -179,7 +184,7 @@ public final class MemberPods {
 
     /** What a new member's claim records about it. */
     public Map<String, String> annotations() {
-        return current().annotations();
+        return current().annotations(spec.defaults());
     }
 
     /** Whether a pod, or the claim that it restarted on, was created from another spec. */
@@ -252,13 +257,14 @@ public final class MemberPods {
 
     private Pod pod(String name, Build build, List<String> bootstrap, boolean claim) {
         Map<String, String> annotations = new HashMap<>(Objects.requireNonNullElse(policy.annotations(), Map.of()));
-        annotations.putAll(build.annotations());
+        annotations.putAll(build.annotations(spec.defaults()));
         if (spec.tls().omitOperatorSecret()) {
             annotations.put(
                     Labels.OPERATOR_SECRET, Objects.requireNonNull(spec.tls().operatorSecret()));
         }
         SecurityContexts security = new SecurityContexts(policy, build.securityDefaults());
-        MemberVolumes volumes = new MemberVolumes(spec, claim ? name : null, security.readOnlyRoot());
+        MemberVolumes volumes = new MemberVolumes(cluster, spec, claim ? name : null, security.readOnlyRoot());
+        MemberAffinity placement = new MemberAffinity(cluster.getMetadata().getName(), spec, build.digest());
         List<String> identity = new ArrayList<>(List.of(
                 "--data-dir=" + DATA_DIR,
                 "--name=" + name,
@@ -268,6 +274,7 @@ public final class MemberPods {
         return new PodBuilder()
                 .withMetadata(Labels.metadata(cluster, name)
                         .addToLabels(policy.labels())
+                        .addToLabels(placement.labels())
                         .addToLabels(Labels.NODE, name)
                         .withAnnotations(annotations)
                         .build())
@@ -286,7 +293,7 @@ public final class MemberPods {
                 // A service named "etcd" or "quoin" would add variables that the server takes for settings.
                 .withEnableServiceLinks(false)
                 .withSecurityContext(security.pod(claim))
-                .withAffinity(affinity())
+                .withAffinity(placement.affinity())
                 .withNodeSelector(policy.nodeSelector())
                 .withTolerations(policy.tolerations())
                 .withImagePullSecrets(policy.imagePullSecrets())
@@ -311,21 +318,5 @@ public final class MemberPods {
                 .withSecurityContext(security.container())
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .build());
-    }
-
-    private @Nullable Affinity affinity() {
-        if (policy.affinity() != null || !Objects.equals(policy.antiAffinity(), true)) {
-            return policy.affinity();
-        }
-        return new AffinityBuilder()
-                .withNewPodAntiAffinity()
-                .addNewRequiredDuringSchedulingIgnoredDuringExecution()
-                .withNewLabelSelector()
-                .addToMatchLabels(Labels.CLUSTER, cluster.getMetadata().getName())
-                .endLabelSelector()
-                .withTopologyKey("kubernetes.io/hostname")
-                .endRequiredDuringSchedulingIgnoredDuringExecution()
-                .endPodAntiAffinity()
-                .build();
     }
 }

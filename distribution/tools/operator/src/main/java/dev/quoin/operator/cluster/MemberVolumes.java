@@ -1,6 +1,7 @@
 package dev.quoin.operator.cluster;
 
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.TlsKeys;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the volumes of a member's pod, and their mounts in its container. */
 final class MemberVolumes {
     private static final String PEER = "member-peer-tls";
+    private static final String PEER_CA_KEY = "member-peer-ca-key";
     private static final String SERVER = "member-server-tls";
     private static final String CLIENT = "etcd-client-tls";
     private static final String OPERATOR_TLS = "/etc/etcdtls/operator/etcd-tls";
@@ -27,7 +29,7 @@ final class MemberVolumes {
     private final List<VolumeMount> mounts = new ArrayList<>();
 
     /** Without a claim the data is in an emptyDir. */
-    MemberVolumes(ClusterSpec spec, @Nullable String claim, boolean readOnlyRoot) {
+    MemberVolumes(EtcdCluster cluster, ClusterSpec spec, @Nullable String claim, boolean readOnlyRoot) {
         VolumeBuilder data = new VolumeBuilder().withName(MemberPods.DATA_VOLUME);
         volumes.add((claim != null
                         ? data.withNewPersistentVolumeClaim(claim, null)
@@ -35,6 +37,15 @@ final class MemberVolumes {
                 .build());
         mounts.add(mount(MemberPods.DATA_VOLUME, MemberPods.DATA_MOUNT));
         addSecret(PEER, spec.tls().peerSecret(), spec.tls().peerCaSecret(), TlsKeys.PEER, EtcdContainer.PEER_TLS);
+        if (spec.tls().peerCaKey()) {
+            volumes.add(new VolumeBuilder()
+                    .withName(PEER_CA_KEY)
+                    .withNewSecret()
+                    .withSecretName(PeerCaKeySecret.name(cluster))
+                    .endSecret()
+                    .build());
+            mounts.add(mount(PEER_CA_KEY, EtcdContainer.PEER_TLS));
+        }
         addSecret(
                 SERVER,
                 spec.tls().serverSecret(),
@@ -74,7 +85,8 @@ final class MemberVolumes {
                 omitted.isEmpty() ? secretOf(pod, CLIENT) : omitted,
                 caSecretOf(pod, PEER),
                 caSecretOf(pod, SERVER),
-                !omitted.isEmpty());
+                !omitted.isEmpty(),
+                secretOf(pod, PEER_CA_KEY) != null);
     }
 
     private static @Nullable String caSecretOf(Pod pod, String name) {

@@ -123,7 +123,8 @@ record Observation(
     private ClusterState.Claim claimState(PersistentVolumeClaim claim, MemberPods template) {
         return new ClusterState.Claim(
                 Labels.annotation(claim, Labels.SEED)
-                        .equals(cluster.getMetadata().getUid()),
+                                .equals(cluster.getMetadata().getUid())
+                        || Labels.annotation(claim, Labels.FOUNDING).equals("true"),
                 claim.getSpec().getVolumeName() != null,
                 template.outdated(claim));
     }

@@ -73,7 +73,9 @@ record RolloutFallback(Observation seen, ClusterState state) {
     private Optional<ClusterSpec> completedSpec() {
         try {
             String json = Labels.annotation(seen.cluster(), Labels.COMPLETED_SPEC);
-            return Optional.of(seen.spec().withMembersOf(ClusterSpec.parse(JSON.readTree(json))));
+            return Optional.of(seen.spec()
+                    .withMembersOf(
+                            ClusterSpec.parse(JSON.readTree(json), seen.spec().defaults())));
         } catch (JsonProcessingException | InvalidSpecException unusable) {
             return Optional.empty();
         }

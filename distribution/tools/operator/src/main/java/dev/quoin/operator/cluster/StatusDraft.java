@@ -72,8 +72,7 @@ final class StatusDraft {
         if (previous.observedGeneration() != Labels.generation(cluster)) {
             conditions.remove(STOPPED);
         }
-        // A status that coreos's operator wrote has only the phase and the size.
-        bootstrapped = previous.bootstrapped() || RUNNING.equals(previous.phase()) || previous.size() > 0;
+        bootstrapped = wasBootstrapped(previous);
         phase = bootstrapped ? Objects.requireNonNullElse(previous.phase(), RUNNING) : CREATING;
         size = previous.size();
         members = previous.members();
@@ -83,6 +82,11 @@ final class StatusDraft {
         targetVersion = previous.targetVersion();
         tls = previous.tls();
         clusterIds = new ArrayList<>(Objects.requireNonNullElse(previous.clusterIDs(), List.of()));
+    }
+
+    /** A status that coreos's operator wrote has only the phase and the size. */
+    static boolean wasBootstrapped(@Nullable ClusterStatus status) {
+        return status != null && (status.bootstrapped() || RUNNING.equals(status.phase()) || status.size() > 0);
     }
 
     static Map<String, Condition> byType(ClusterStatus status) {

@@ -45,6 +45,9 @@ final class StepRunner {
         if (step instanceof Step.Bootstrap bootstrap) {
             bootstrap(bootstrap.claim());
         } else if (step instanceof Step.SealSeed seal) {
+            if (seen.claims().containsKey(seal.name())) {
+                objects.annotate(claim(seal.name()), Map.of(Labels.FOUNDING, "false"));
+            }
             objects.annotate(pod(seal.name()), Map.of(Labels.CLUSTER_STATE, "existing"));
         } else if (step instanceof Step.AddMember add) {
             add(add.learner());
@@ -93,7 +96,7 @@ final class StepRunner {
         String name = claim == null ? template.newName() : claim;
         validateNewMember();
         boolean onClaim =
-                ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid()));
+                ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid(), Labels.FOUNDING, "true"));
         objects.create(template.seed(name, UUID.randomUUID().toString(), onClaim));
         added(name);
     }
@@ -120,7 +123,7 @@ final class StepRunner {
 
     /** Finds out that a pod could not be created or could not start before its member is added. */
     private void validateNewMember() throws InvalidSpecException {
-        objects.requireMemberSecrets(seen.spec().tls());
+        objects.ensureMemberSecrets(seen.spec().tls());
         String name = template.newName();
         Optional<PersistentVolumeClaim> claim = template.claim(name);
         if (claim.isPresent()) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param startupTimeoutInSecond the same for a member that is starting; never less
  * @param authSecret the Secret with the operator's user name and password
  * @param deployVariables the variables that {@code spec.deployments} stands for
+ * @param defaults those that were filled in
  */
 public record ClusterSpec(
         int size,
@@ -29,7 +30,8 @@ public record ClusterSpec(
         long startupTimeoutInSecond,
         @Nullable Schedule defragmentation,
         @Nullable String authSecret,
-        List<EnvVar> deployVariables) {
+        List<EnvVar> deployVariables,
+        Defaults defaults) {
 
     /**
      * Names of the Secrets for static TLS; null where a connection is not encrypted. Its JSON is part of the digest of a member's
@@ -38,6 +40,7 @@ public record ClusterSpec(
      * @param peerCaSecret replaces the authorities in the peer Secret
      * @param clientCaSecret replaces those in the server's and the operator's Secret
      * @param omitOperatorSecret whether the members' pods do without the operator's Secret
+     * @param peerCaKey whether the members issue their own peer certificates, in place of a peer Secret
      */
     public record Tls(
             @Nullable String peerSecret,
@@ -50,11 +53,12 @@ public record ClusterSpec(
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String clientCaSecret,
 
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean omitOperatorSecret) {
-        public static final Tls NONE = new Tls(null, null, null, null, null, false);
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean omitOperatorSecret,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean peerCaKey) {
+        public static final Tls NONE = new Tls(null, null, null, null, null, false, false);
 
         public boolean peer() {
-            return peerSecret != null;
+            return peerSecret != null || peerCaKey;
         }
 
         public boolean client() {
@@ -70,8 +74,14 @@ public record ClusterSpec(
         }
     }
 
-    public static ClusterSpec parse(@Nullable JsonNode spec) throws InvalidSpecException {
-        return SpecParser.parse(spec);
+    public static ClusterSpec parse(@Nullable JsonNode spec, Defaults defaults) throws InvalidSpecException {
+        return SpecParser.parse(spec, defaults);
+    }
+
+    /** Whether the spec has an image, a repository or a version. */
+    public static boolean namesImage(JsonNode spec) {
+        return Stream.of("image", "repository", "version")
+                .anyMatch(field -> !spec.path(field).asText("").isEmpty());
     }
 
     public String image() {
@@ -105,6 +115,7 @@ public record ClusterSpec(
                 startupTimeoutInSecond,
                 defragmentation,
                 authSecret,
-                other.deployVariables);
+                other.deployVariables,
+                defaults);
     }
 }

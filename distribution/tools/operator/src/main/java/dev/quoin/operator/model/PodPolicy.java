@@ -40,4 +40,10 @@ public record PodPolicy(
         @JsonProperty("DNSTimeoutInSecond") @Nullable Long dnsTimeoutInSecond,
         @Nullable String serviceAccountName,
         @Nullable List<Volume> volumes,
-        @Nullable List<VolumeMount> volumeMounts) {}
+        @Nullable List<VolumeMount> volumeMounts) {
+
+    /** Whether {@code etcdEnv} has a variable whose name begins so. */
+    public boolean hasVariable(String prefix) {
+        return etcdEnv != null && etcdEnv.stream().anyMatch(it -> it.getName().startsWith(prefix));
+    }
+}

@@ -20,8 +20,13 @@ final class PodVolumes {
             "projected",
             "secret");
 
-    private static final Set<String> RESERVED_NAMES =
-            Set.of("etcd-data", "member-peer-tls", "member-server-tls", "etcd-client-tls", "restore-ticket");
+    private static final Set<String> RESERVED_NAMES = Set.of(
+            "etcd-data",
+            "member-peer-tls",
+            "member-peer-ca-key",
+            "member-server-tls",
+            "etcd-client-tls",
+            "restore-ticket");
     private static final Pattern RESERVED_PATH = Pattern.compile("/|/(var/etcd|etc/etcdtls)/.*");
 
     private PodVolumes() {}

@@ -86,7 +86,7 @@ final class SpecParser {
 
     private SpecParser() {}
 
-    static ClusterSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
+    static ClusterSpec parse(@Nullable JsonNode json, Defaults defaults) throws InvalidSpecException {
         if (json == null || !json.isObject()) {
             throw new InvalidSpecException("spec", "is required");
         }
@@ -94,7 +94,7 @@ final class SpecParser {
         if (spec.size() < 1 || spec.size() > SIZE_MAX) {
             throw new InvalidSpecException("spec.size", "must be between 1 and " + SIZE_MAX + ", not " + spec.size());
         }
-        MemberImage members = image(spec);
+        MemberImage members = image(spec, ClusterSpec.namesImage(json) ? spec.image() : defaults.image());
         PodPolicy pod = spec.pod() == null ? bind(MAPPER.createObjectNode(), PodPolicy.class) : spec.pod();
         validate(pod);
         PodVolumes.validate(json.path("pod"));
@@ -110,18 +110,19 @@ final class SpecParser {
                 members,
                 level.isEmpty() ? "spec.version" : LEVEL_FIELD,
                 spec.paused(),
-                tls(spec.tls() == null ? null : spec.tls().secrets()),
-                pod,
+                tls(spec.tls() == null ? null : spec.tls().secrets(), defaults),
+                defaults.fill(pod),
                 !Objects.equals(spec.disruptionBudget(), false),
                 seconds("spec.unhealthyTimeoutInSecond", timeout, 1),
                 Math.max(timeout, seconds("spec.startupTimeoutInSecond", startup, 1)),
                 schedule(spec.defragmentation()),
                 secret("spec.clientAuthSecret", spec.clientAuthSecret()),
-                spec.deployments() == null ? List.of() : spec.deployments().variables(pod));
+                spec.deployments() == null ? List.of() : spec.deployments().variables(pod),
+                defaults);
     }
 
     /** With the level that {@code spec.version} stands for. The tag of {@code spec.image} stands for none. */
-    private static MemberImage image(Spec spec) throws InvalidSpecException {
+    private static MemberImage image(Spec spec, @Nullable String whole) throws InvalidSpecException {
         String repository = orDefault(spec.repository(), DEFAULT_REPOSITORY);
         if (!REPOSITORY.matcher(repository).matches()) {
             throw new InvalidSpecException(
@@ -131,7 +132,7 @@ final class SpecParser {
         if (!VERSION.matcher(version).matches()) {
             throw new InvalidSpecException("spec.version", "must be a version such as 3.5.33");
         }
-        String image = orDefault(spec.image(), "");
+        String image = orDefault(whole, "");
         if (image.isEmpty()) {
             return new MemberImage(repository + ":v" + version, version, MemberImage.levelOf(version));
         }
@@ -187,10 +188,8 @@ final class SpecParser {
         return value;
     }
 
-    private static ClusterSpec.Tls tls(@Nullable StaticTls given) throws InvalidSpecException {
-        if (given == null) {
-            return ClusterSpec.Tls.NONE;
-        }
+    private static ClusterSpec.Tls tls(@Nullable StaticTls secrets, Defaults defaults) throws InvalidSpecException {
+        StaticTls given = secrets == null ? new StaticTls(null, null, null, null, null) : secrets;
         MemberSecrets member = given.member() == null ? new MemberSecrets(null, null) : given.member();
         String peer = secret("spec.TLS.static.member.peerSecret", member.peerSecret());
         String server = secret("spec.TLS.static.member.serverSecret", member.serverSecret());
@@ -209,8 +208,10 @@ final class SpecParser {
         if (server == null && clientCa != null) {
             throw new InvalidSpecException("spec.TLS.static.member.serverSecret", "is required with clientCASecret");
         }
-        boolean omitted = operator != null && Objects.equals(given.mountOperatorSecret(), false);
-        return new ClusterSpec.Tls(peer, server, operator, peerCa, clientCa, omitted);
+        boolean omitted = operator != null
+                && !Objects.requireNonNullElse(given.mountOperatorSecret(), !defaults.omitOperatorSecret());
+        return new ClusterSpec.Tls(
+                peer, server, operator, peerCa, clientCa, omitted, peer == null && defaults.peerCaKey());
     }
 
     private static @Nullable String secret(String field, @Nullable String name) throws InvalidSpecException {

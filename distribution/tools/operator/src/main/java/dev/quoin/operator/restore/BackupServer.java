@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.storage.Snapshot;
 import java.io.IOException;
 import java.net.HttpURLConnection;

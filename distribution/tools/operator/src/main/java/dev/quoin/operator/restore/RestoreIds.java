@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The restores with a {@code spec.id} that have claimed one cluster, oldest first. See {@link RestoreHistory}. */
+/** The restores that have claimed one cluster, oldest first. See {@link RestoreHistory}. */
 record RestoreIds(List<Entry> entries) {
     /** With IDs of 63 characters these take half of the 256 KiB that an object's annotations may have. */
     static final int ENTRIES_MAX = 1000;
 
-    private static final String SUCCEEDED = "succeeded";
+    static final String SUCCEEDED = "succeeded";
 
     /**
      * One restore.
@@ -58,15 +58,20 @@ record RestoreIds(List<Entry> entries) {
     /**
      * Returns whether this restore has succeeded before. One that still has its claim may go on, also with another backup.
      *
-     * @throws IOException if its ID is used up, and the cluster did not get this backup by it
+     * @throws IOException if its ID is used up, and the cluster did not get this backup by it, or it has no ID of its own
      */
     boolean haveRun(RestoreSpec spec, String claimedBy) throws IOException {
-        Optional<Entry> found =
-                entries.stream().filter(entry -> entry.id().equals(spec.id())).findFirst();
+        Optional<Entry> found = find(spec);
         if (found.isEmpty() || found.get().state().equals(claimedBy)) {
             return false;
         }
         boolean succeeded = found.get().state().equals(SUCCEEDED);
+        // A person may mean to restore the same path again, and must not take this for a success.
+        if (RestoreSpec.isDerived(spec.id())) {
+            throw new IOException("a restore with this name and backup "
+                    + (succeeded ? "has already run" : "was rolled back or replaced by another")
+                    + ", so nothing was changed; to restore now, set spec.id");
+        }
         if (succeeded && found.get().backup().equals(spec.backupDigest())) {
             return true;
         }
@@ -75,9 +80,17 @@ record RestoreIds(List<Entry> entries) {
                 + "; to restore now, give a new id");
     }
 
+    boolean wasClaimedBy(String uid) {
+        return entries.stream().anyMatch(entry -> entry.state().equals(uid));
+    }
+
+    Optional<Entry> find(RestoreSpec spec) {
+        return entries.stream().filter(entry -> entry.id().equals(spec.id())).findFirst();
+    }
+
     /** Refuses a restore that may have lost its ID: the API server drops the field if the CRD is older than 1.4.0. */
     void refuseDroppedId(KubernetesClient kubernetes, EtcdRestore restore, RestoreSpec spec) throws IOException {
-        if (entries.isEmpty() || !spec.id().isEmpty()) {
+        if (entries.stream().map(Entry::id).allMatch(RestoreSpec::isDerived) || !RestoreSpec.isDerived(spec.id())) {
             return;
         }
         PatchContext dryRun = new PatchContext.Builder()

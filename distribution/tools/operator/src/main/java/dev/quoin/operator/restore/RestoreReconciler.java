@@ -6,6 +6,7 @@ import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.MissedEvents;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Stores;
@@ -25,14 +26,17 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs each EtcdRestore once. It belongs to the operator that manages its cluster, so it needs no scope annotation. */
 @ControllerConfiguration(triggerReconcilerOnAllEvents = true)
 public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreReconciler.class);
     private static final Duration AFTER_CONFLICT = Duration.ofSeconds(1);
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(15);
 
-    private final RestoreRun.Services services;
+    private final RestoreServices services;
     private final Scope scope;
     private final InstantSource clock;
     private final MissedEvents<EtcdRestore> missed = new MissedEvents<>();
@@ -66,7 +70,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
         Metrics.Family results = metrics.counter("etcd_operator_restores_total", "Restores that finished, by result");
         results.add(0, "result", "succeeded");
         results.add(0, "result", "failed");
-        this.services = new RestoreRun.Services(
+        this.services = new RestoreServices(
                 kubernetes, new Events(kubernetes, scope.podName()), results, backups, server, operator, clock);
         this.scope = scope;
         this.clock = clock;
@@ -107,8 +111,26 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
         if (restore != null && finished(restore)) {
             // A status that an earlier operator has written has no conditions yet.
             Statuses.write(services.kubernetes(), restore, restore.getStatus().withConditions(clock.instant()));
+            rememberEarlier(restore);
         }
         return Optional.empty();
+    }
+
+    /** Operators before 2.0 kept no record of a restore without an ID. */
+    private void rememberEarlier(EtcdRestore restore) {
+        EtcdCluster cluster = restore.getStatus().succeeded() ? cluster(new RestoreRun(services, restore)) : null;
+        RestoreStatus.Plan plan = restore.getStatus().plan();
+        if (cluster == null
+                || !scope.manages(cluster)
+                || (plan != null
+                        && !plan.clusterUID().equals(cluster.getMetadata().getUid()))) {
+            return;
+        }
+        try {
+            new RestoreTarget(services.kubernetes(), cluster).remember(RestoreSpec.of(restore));
+        } catch (InvalidSpecException e) {
+            LOG.debug("the spec of a finished restore cannot run again", e);
+        }
     }
 
     private static @Nullable EtcdCluster cluster(RestoreRun run) {

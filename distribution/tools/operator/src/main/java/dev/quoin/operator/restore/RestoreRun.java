@@ -8,8 +8,6 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.model.MemberImage;
 import dev.quoin.operator.runtime.AbsentException;
-import dev.quoin.operator.runtime.Events;
-import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
@@ -22,7 +20,6 @@ import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,24 +42,14 @@ final class RestoreRun {
     private static final int MESSAGE_CHARS_MAX = 1024;
     private static final int WARNINGS_MAX = 8;
 
-    private final Services services;
+    private final RestoreServices services;
     private final KubernetesClient kubernetes;
     private final EtcdRestore restore;
     private final String id;
     private final String namespace;
     private RestoreStatus.@Nullable Plan plan;
 
-    /** What all passes share. */
-    record Services(
-            KubernetesClient kubernetes,
-            Events events,
-            Metrics.Family results,
-            BackupFetch backups,
-            BackupServer server,
-            OperatorPod operator,
-            InstantSource clock) {}
-
-    RestoreRun(Services services, EtcdRestore restore) {
+    RestoreRun(RestoreServices services, EtcdRestore restore) {
         this.services = services;
         this.kubernetes = services.kubernetes();
         this.restore = restore;
@@ -117,7 +104,7 @@ final class RestoreRun {
         }
     }
 
-    /** Ends a restore whose {@code spec.id} has already run on the cluster, and returns whether it did. */
+    /** Ends a restore that has already run on the cluster, and returns whether it did. */
     private boolean isRepeated() throws InvalidSpecException, IOException {
         EtcdCluster cluster = cluster();
         if (cluster == null) {
@@ -126,7 +113,8 @@ final class RestoreRun {
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
         if (target.claimedBy().equals(id)
                 || target.restoredBy(id)
-                || !target.hasRun(RestoreSpec.parse(restore.getSpec()))) {
+                || (plan != null && target.history().ids().wasClaimedBy(id))
+                || !target.hasRun(RestoreSpec.of(restore))) {
             return false;
         }
         String message = "a restore with this spec.id has already run, so nothing was changed";
@@ -138,12 +126,12 @@ final class RestoreRun {
     }
 
     private RestoreStatus.Plan verify() throws InvalidSpecException, IOException {
-        RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
+        RestoreSpec spec = RestoreSpec.of(restore);
         EtcdCluster cluster = cluster();
         if (cluster == null || cluster.isMarkedForDeletion()) {
             throw new AbsentException("spec.etcdCluster.name", "EtcdCluster", spec.cluster());
         }
-        ClusterSpec clusterSpec = specOf(cluster);
+        ClusterSpec clusterSpec = services.specOf(cluster);
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
         requireClaimable(target);
         RestoreHistory history = target.history();
@@ -233,13 +221,13 @@ final class RestoreRun {
                 throw new IOException("the annotation " + EtcdCluster.RESTORE_ANNOTATION
                         + " was removed from the EtcdCluster, or changed");
             }
-            RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
+            RestoreSpec spec = RestoreSpec.of(restore);
             if (target.hasRun(spec)) {
                 // Its twin has finished while the backup was verified. The next pass reports that.
                 return Optional.of(POLL);
             }
             prepare(planned, cluster, RestoreStatus.VERIFIED);
-            target.claim(id, spec);
+            target.claim(id, spec, services.specOf(cluster).defaults());
         }
         if (!target.acknowledged(id)) {
             write(RestoreStatus.RESTORING, "waiting for the cluster's reconciler to pause");
@@ -273,7 +261,7 @@ final class RestoreRun {
         // All that can fail comes before the first deletion.
         Pod wanted = prepare(planned, target.cluster(), RestoreStatus.RESTORING);
         publish(SeedPod.secret(restore, planned, offer(planned, RestoreStatus.RESTORING)));
-        MemberPods template = new MemberPods(target.cluster(), specOf(target.cluster()));
+        MemberPods template = new MemberPods(target.cluster(), services.specOf(target.cluster()));
         String problem = pod == null ? "" : PodProblems.describe(pod).orElse("");
         if (pod == null) {
             wanted.getMetadata().getAnnotations().putAll(target.history().annotations());
@@ -304,7 +292,7 @@ final class RestoreRun {
     /** Offers the backup, and returns the first member's pod if the API server would accept all that it needs. */
     private Pod prepare(RestoreStatus.Plan planned, EtcdCluster cluster, String phase)
             throws InvalidSpecException, IOException {
-        ClusterSpec spec = specOf(cluster);
+        ClusterSpec spec = services.specOf(cluster);
         services.operator().scope().refuseOwnAccount(kubernetes, cluster, spec.pod());
         Pod pod = SeedPod.pod(cluster, spec, planned, id, services.operator().image());
         new DryRun(kubernetes, cluster, spec).check(pod, SeedPod.secret(restore, planned, offer(planned, phase)));
@@ -317,7 +305,7 @@ final class RestoreRun {
         if (ticket.isPresent()) {
             return ticket.get();
         }
-        RestoreSpec spec = RestoreSpec.parse(restore.getSpec()).at(planned);
+        RestoreSpec spec = RestoreSpec.of(restore).at(planned);
         Snapshot snapshot = services.backups()
                 .fetch(spec, namespace, text -> write(phase, text), warning -> {})
                 .snapshot();
@@ -341,15 +329,6 @@ final class RestoreRun {
             kubernetes.resource(stored).delete();
         }
         kubernetes.resource(secret).create();
-    }
-
-    private static ClusterSpec specOf(EtcdCluster cluster) throws IOException {
-        try {
-            return ClusterSpec.parse(cluster.getSpec());
-        } catch (InvalidSpecException e) {
-            throw new IOException(
-                    "EtcdCluster " + cluster.getMetadata().getName() + " is invalid: " + e.getMessage(), e);
-        }
     }
 
     private void finish(@Nullable String failure) throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated spec of an {@link EtcdRestore}.
  *
- * @param id empty for a restore that runs each time it is created
+ * @param id {@code spec.id}, or else one that is derived from the name of the resource and the backup
  * @param encryptionSecret empty for a backup in the clear
  * @param point the point of a continuous backup; null for a snapshot file
  * @param asOf the time whose versions of the bucket are read; null for the current ones
@@ -34,7 +34,24 @@ record RestoreSpec(
     private static final long BUMP_MAX = 1_000_000_000_000L;
     private static final int DIGEST_CHARS = 12;
 
-    static RestoreSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
+    /** What a derived ID begins with, and no {@code spec.id} can. */
+    private static final String DERIVED = "~";
+
+    static RestoreSpec of(EtcdRestore restore) throws InvalidSpecException {
+        RestoreSpec spec = parse(restore.getSpec());
+        if (!spec.id.isEmpty()) {
+            return spec;
+        }
+        String id = DERIVED + digest(restore.getMetadata().getName() + "\n" + spec.backupDigest());
+        return new RestoreSpec(
+                id, spec.cluster, spec.location, spec.encryptionSecret, spec.revisionBump, spec.point, spec.asOf);
+    }
+
+    static boolean isDerived(String id) {
+        return id.startsWith(DERIVED);
+    }
+
+    private static RestoreSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
         SpecFields spec = SpecFields.of(json);
         if (!spec.text("id").matches("[\\w.-]{0,63}")) {
             throw spec.invalid("id", "must have at most 63 letters, digits, hyphens, underscores and dots");
@@ -101,6 +118,10 @@ record RestoreSpec(
         String text = location.path(location.key())
                 + (point == null ? "" : "\n" + point.kind() + " " + point.value() + " " + point.timeline())
                 + (asOf == null ? "" : "\n" + asOf);
+        return digest(text);
+    }
+
+    private static String digest(String text) {
         return Hashing.sha256().hashString(text, UTF_8).toString().substring(0, DIGEST_CHARS);
     }
 

@@ -2,9 +2,11 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quoin.operator.cluster.ClusterDefaults;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.cluster.MemberPods;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -54,15 +56,24 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         return history().ids().haveRun(spec, claimedBy());
     }
 
-    void claim(String id, RestoreSpec spec) {
+    /** Records a restore without an ID that has succeeded, unless the cluster knows it. */
+    void remember(RestoreSpec spec) {
+        RestoreHistory history = history();
+        if (RestoreSpec.isDerived(spec.id()) && history.ids().find(spec).isEmpty()) {
+            new RestoreHistory(history.ids().claimedBy(spec, RestoreIds.SUCCEEDED), history.revision())
+                    .copyTo(kubernetes, cluster, new ClusterObjects(kubernetes, cluster).members());
+        }
+    }
+
+    void claim(String id, RestoreSpec spec, Defaults defaults) {
         ObjectNode metadata = unchanged();
         ObjectNode annotations = metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
         // The members are about to leave with their copies.
         RestoreHistory history = history();
         history.annotations().forEach(annotations::put);
-        if (!spec.id().isEmpty()) {
-            annotations.put(
-                    RestoreHistory.IDS, history.ids().claimedBy(spec, id).annotation());
+        annotations.put(RestoreHistory.IDS, history.ids().claimedBy(spec, id).annotation());
+        if (ClusterDefaults.isMissingIn(cluster, defaults)) {
+            annotations.put(Defaults.ANNOTATION, defaults.annotation());
         }
         // A restore that takes over from an unfinished one has the same way back.
         if (claimedBy().isEmpty() && !claims().isEmpty()) {

@@ -32,9 +32,10 @@ abstract class ClusterFixture {
     private static KubernetesMockServer server;
     static KubernetesClient client;
     private static int namespaces;
+    static volatile boolean hasDefaultClass;
     MockCluster cluster;
 
-    /** Adds dry runs, which refuse the priority class "invalid". */
+    /** Adds dry runs, which refuse the priority class "invalid" and fill in the default storage class. */
     private static final class Dispatcher extends KubernetesCrudDispatcher {
         Dispatcher() {
             super(List.of(context(EtcdCluster.class), context(Pod.class)));
@@ -57,6 +58,9 @@ abstract class ClusterFixture {
                 return super.dispatch(request);
             }
             String body = request.getUtf8Body();
+            if (hasDefaultClass) {
+                body = body.replace("\"accessModes\"", "\"storageClassName\":\"standard\",\"accessModes\"");
+            }
             return body.contains("\"priorityClassName\":\"invalid\"")
                     ? new MockResponse()
                             .setResponseCode(422)
@@ -86,6 +90,7 @@ abstract class ClusterFixture {
 
     @BeforeEach
     void createNamespace() {
+        hasDefaultClass = false;
         cluster = new MockCluster(client, "test-" + ++namespaces);
     }
 

@@ -52,7 +52,8 @@ final class ClusterReconcilerTest extends ClusterFixture {
             Pod pod = cluster.pod(name);
             assertThat(cluster.events()).contains("New Member Added: New member " + name + " added to cluster");
             assertThat(pod.getMetadata().getLabels())
-                    .isEqualTo(Map.of("app", "etcd", "etcd_cluster", "db", "etcd_node", name));
+                    .containsOnlyKeys("app", "etcd_cluster", "etcd_node", "etcd_build")
+                    .containsAllEntriesOf(Map.of("app", "etcd", "etcd_cluster", "db", "etcd_node", name));
             assertThat(pod.getMetadata().getAnnotations())
                     .containsEntry("etcd.version", "3.5.33")
                     .doesNotContainValue("new");
@@ -196,9 +197,6 @@ final class ClusterReconcilerTest extends ClusterFixture {
         assertThat(cluster.status().reason()).contains("previous cluster");
 
         deleteAll(Pod.class);
-        PersistentVolumeClaim claim = cluster.all(PersistentVolumeClaim.class).get(0);
-        claim.getMetadata().setOwnerReferences(List.of());
-        client.resource(claim).update();
         assertThat(running(SPEC + "size: 1, " + CLAIMS)).isEqualTo(pods);
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.InvalidSpecException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -52,7 +53,7 @@ final class EarlierReleaseTest extends ClusterFixture {
     void aSpecKeepsItsTemplateDigest(String digest, String fields) throws InvalidSpecException {
         cluster.apply(fields);
         MemberPods pods = new MemberPods(
-                cluster.resource(), ClusterSpec.parse(cluster.resource().getSpec()));
+                cluster.resource(), ClusterSpec.parse(cluster.resource().getSpec(), Defaults.COREOS));
         assertThat(pods.annotations()).containsEntry(Labels.TEMPLATE, digest);
     }
 

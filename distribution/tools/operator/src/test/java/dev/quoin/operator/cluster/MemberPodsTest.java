@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.plan.ClusterState.Flag;
@@ -102,7 +103,7 @@ final class MemberPodsTest {
                 .endCondition()
                 .endStatus()
                 .build();
-        ClusterSpec spec = ClusterSpec.parse(YAML.unmarshal("size: 1", JsonNode.class));
+        ClusterSpec spec = ClusterSpec.parse(YAML.unmarshal("size: 1", JsonNode.class), Defaults.COREOS);
         assertThat(PodStates.of(pod, spec, pods(""), Instant.EPOCH).is(Flag.CROWDED_OUT))
                 .isEqualTo(crowded);
     }
@@ -122,6 +123,6 @@ final class MemberPodsTest {
                 new ObjectMetaBuilder().withName("db").withNamespace("team").build());
         String spec = "---\n{size: 1, pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 1Gi}}}, "
                 + policy + "}}";
-        return new MemberPods(cluster, ClusterSpec.parse(YAML.unmarshal(spec, JsonNode.class)));
+        return new MemberPods(cluster, ClusterSpec.parse(YAML.unmarshal(spec, JsonNode.class), Defaults.COREOS));
     }
 }

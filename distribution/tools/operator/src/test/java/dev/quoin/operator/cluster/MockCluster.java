@@ -6,12 +6,14 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.restore.Rollback;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +43,7 @@ final class MockCluster {
     private final ClusterMetrics clusterMetrics = new ClusterMetrics(metrics);
     private final EtcdCluster template = new EtcdCluster();
     private ClusterController controller;
+    private Pod operatorPod;
 
     MockCluster(KubernetesClient client, String namespace) {
         this.client = client;
@@ -88,7 +91,18 @@ final class MockCluster {
     }
 
     <T extends HasMetadata> List<T> all(Class<T> type) {
-        return client.resources(type).inNamespace(namespace).list().getItems();
+        return client.resources(type).inNamespace(namespace).list().getItems().stream()
+                .filter(object -> !object.equals(operatorPod))
+                .toList();
+    }
+
+    /** Creates or replaces the operator's own pod, which {@link #all} leaves out. */
+    void operatorPod(String spec) {
+        var pods = client.pods().inNamespace(namespace);
+        pods.withName("operator").delete();
+        String yaml = "---\n{metadata: {name: operator}, spec: " + spec + "}";
+        operatorPod = pods.resource(client.getKubernetesSerialization().unmarshal(yaml, Pod.class))
+                .create();
     }
 
     List<String> names(Class<? extends HasMetadata> type) {
@@ -123,7 +137,8 @@ final class MockCluster {
         if (controller == null || restarts) {
             controller = new ClusterController(
                     client,
-                    new Scope(namespace, "operator", clusterWide),
+                    new OperatorPod(
+                            client, new Scope(namespace, "operator", clusterWide), "", new InetSocketAddress(0)),
                     new Events(client, "operator"),
                     clusterMetrics,
                     etcd,

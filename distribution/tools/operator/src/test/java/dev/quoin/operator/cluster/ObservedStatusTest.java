@@ -89,7 +89,7 @@ final class ObservedStatusTest extends ClusterFixture {
                 "volumes: [{name: t, projected: {sources: [{serviceAccountToken: {path: t}}]}}]"
             })
     void refusesATokenOfTheOperatorsServiceAccount(String policy) {
-        create(Pod.class, "operator", "spec: {serviceAccountName: default}");
+        create(Pod.class, "operator", "spec: {serviceAccountName: default, containers: [{image: quoin}]}");
         cluster.apply(SPEC + "size: 1, pod: {" + policy + "}");
         cluster.settle();
         assertThat(cluster.status().reason()).contains("the operator's own service account");
@@ -114,7 +114,7 @@ final class ObservedStatusTest extends ClusterFixture {
                 .filteredOn(it -> it.endsWith("/ca-bundle.crt"))
                 .hasSize(2);
         assertThat(MemberVolumes.secretsOf(pod))
-                .isEqualTo(new ClusterSpec.Tls("leaf", "leaf", "operator", "tls", "tls", true));
+                .isEqualTo(new ClusterSpec.Tls("leaf", "leaf", "operator", "tls", "tls", true, false));
         assertThat(cluster.metrics.text()).containsPattern("desired_members\\{.*} 1");
 
         cluster.apply(SPEC + "size: 0");

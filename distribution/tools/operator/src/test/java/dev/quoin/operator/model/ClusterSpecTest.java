@@ -21,7 +21,7 @@ final class ClusterSpecTest {
     private static final YAMLMapper YAML = new YAMLMapper();
 
     private static ClusterSpec parse(String fields) throws InvalidSpecException, JsonProcessingException {
-        return ClusterSpec.parse(YAML.readTree("{size: 3, " + fields + "}"));
+        return ClusterSpec.parse(YAML.readTree("{size: 3, " + fields + "}"), Defaults.COREOS);
     }
 
     @Test
@@ -82,7 +82,8 @@ final class ClusterSpecTest {
                  "defragmentation": {"schedule": "*/5 1-3 * * 0,6"},
                  "pod": {"labels": {"a": "b"}, "etcdEnv": [{"name": "A", "value": "1"}],
                   "persistentVolumeClaimSpec": {"resources": {"requests": {"storage": "1Gi"}}}}}""".getBytes(UTF_8);
-        assertThat(ClusterSpec.parse(YAML.readTree(valid)).image()).isEqualTo("r.example/etcd:v3.5.33");
+        assertThat(ClusterSpec.parse(YAML.readTree(valid), Defaults.COREOS).image())
+                .isEqualTo("r.example/etcd:v3.5.33");
         ObjectMapper json = new ObjectMapper();
         Random random = new Random(seed);
         for (int round = 0; round < 100; round++) {
@@ -93,7 +94,7 @@ final class ClusterSpecTest {
                 } catch (IOException refusedByTheApiServer) {
                     return;
                 }
-                assertThat(ClusterSpec.parse(spec).size()).isBetween(1, 9);
+                assertThat(ClusterSpec.parse(spec, Defaults.COREOS).size()).isBetween(1, 9);
             });
         }
     }

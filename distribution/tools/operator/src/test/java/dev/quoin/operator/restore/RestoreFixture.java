@@ -13,6 +13,7 @@ import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.storage.Stores;
 import dev.quoin.operator.storage.WorkDirectory;
@@ -89,6 +90,7 @@ abstract class RestoreFixture {
                   size: 2
                   version: 3.4.23
                   pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 1Gi}}}}
+                status: {bootstrapped: true}
                 """);
         for (String member : OLD) {
             String metadata = "metadata: {labels: {app: etcd, etcd_cluster: c}, ownerReferences: [{name: c}]}";

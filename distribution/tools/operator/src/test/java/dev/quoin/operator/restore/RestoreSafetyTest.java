@@ -4,6 +4,7 @@ import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.operator.cluster.Labels;
+import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -179,12 +180,50 @@ final class RestoreSafetyTest extends RestoreFixture {
         assertThat(reconcile("r")).isEmpty();
         assertThat(status("r").path("reason").asText()).contains("with another backup", "give a new id");
         assertThat(API.names("pods")).isEqualTo(pods);
+    }
 
-        for (long revision : new long[] {3_000_000_002L, 4_000_000_002L}) {
-            createWithId("");
-            runToEnd("r");
-            assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(revision);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreWithoutAnIdRunsOnceForItsNameAndBackup(boolean byEarlierRelease) throws IOException {
+        runToEnd("r");
+        List<String> pods = API.names("pods");
+        if (byEarlierRelease) {
+            String forgotten = "metadata: {annotations: {" + RestoreHistory.IDS + ": null}}";
+            API.apply("EtcdCluster", "c", forgotten);
+            API.apply("Pod", seed("r"), forgotten);
+            API.apply("PersistentVolumeClaim", seed("r"), forgotten);
+            reconcile("r");
         }
+        replaceCluster();
+
+        createWithId("");
+        assertThat(reconcile("r")).isEmpty();
+        assertThat(status("r").path("reason").asText()).contains("has already run", "set spec.id");
+        assertThat(API.names("pods")).isEqualTo(pods);
+
+        API.apply("EtcdRestore", "r", "spec: {id: again}");
+        runToEnd("r");
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        createRestore("other");
+        runToEnd("other");
+        assertThat(status("other").at("/plan/newRevision").asLong()).isEqualTo(3_000_000_002L);
+    }
+
+    @Test
+    void restoreIntoANewClusterGivesItTheDefaultsOfANewOne() throws IOException {
+        API.remove("etcdclusters/c");
+        OLD.forEach(member -> API.remove("pods/" + member));
+        OLD.forEach(member -> API.remove("persistentvolumeclaims/" + member));
+        API.apply("EtcdCluster", "c", "spec: {size: 3}");
+
+        reconcile("r");
+        API.apply("EtcdCluster", "c", "status: {bootstrapped: true}");
+        runToEnd("r");
+
+        assertThat(API.get("pods/" + seed("r")).at("/spec/containers/0").toString())
+                .contains("quoin:v1", "--peer-ca-key-file=");
+        assertThat(API.names("persistentvolumeclaims")).containsExactly(seed("r"));
+        assertThat(API.names("secrets")).containsExactly("c-peer-ca-key");
     }
 
     @Test
@@ -219,7 +258,7 @@ final class RestoreSafetyTest extends RestoreFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"replaced, pods", "replaced, persistentvolumeclaims", "orphaned, pods"})
+    @CsvSource({"replaced, pods", "replaced, persistentvolumeclaims", "deleted, pods"})
     void historyOutlivesTheManifest(String fate, String lost) throws IOException {
         createWithId("first");
         runToEnd("r");
@@ -228,7 +267,6 @@ final class RestoreSafetyTest extends RestoreFixture {
         if (fate.equals("replaced")) {
             replaceCluster();
         } else {
-            API.apply("PersistentVolumeClaim", member, "metadata: {ownerReferences: null}");
             recreateCluster();
         }
         createWithId("first");
@@ -255,9 +293,10 @@ final class RestoreSafetyTest extends RestoreFixture {
     }
 
     @Test
-    void clusterThatWasDeletedWithItsDataIsRestoredAgainWhileItsMembersStillExist() throws IOException {
+    void clusterThatWasDeletedWithItsClaimsIsRestoredAgainWhileItsPodsStillExist() throws IOException {
         createWithId("first");
         runToEnd("r");
+        API.remove("persistentvolumeclaims/" + seed("r"));
         recreateCluster();
         createWithId("first");
         runToEnd("r");
@@ -272,10 +311,10 @@ final class RestoreSafetyTest extends RestoreFixture {
         createWithId("first");
         runToEnd("r");
         List<String> pods = API.names("pods");
-        createWithId("");
-        assertThat(reconcile("r")).isEmpty();
-        assertThat(status("r").path("reason").asText()).contains("kubectl apply -f kubernetes/crds/");
-        assertThat(API.get("etcdrestores/r").at("/spec/id").asText()).isEmpty();
+        createRestore("second");
+        assertThat(reconcile("second")).isEmpty();
+        assertThat(status("second").path("reason").asText()).contains("kubectl apply -f kubernetes/crds/");
+        assertThat(API.get("etcdrestores/second").at("/spec/id").asText()).isEmpty();
         assertThat(API.names("pods")).isEqualTo(pods);
     }
 
@@ -309,7 +348,9 @@ final class RestoreSafetyTest extends RestoreFixture {
     }
 
     private static void assertRolledBack() {
-        assertThat(API.get("etcdclusters/c").at("/metadata/annotations")).isEmpty();
+        assertThat(API.get("etcdclusters/c").at("/metadata/annotations").fieldNames())
+                .toIterable()
+                .isSubsetOf(RestoreHistory.IDS, Defaults.ANNOTATION);
         assertThat(API.names("pods")).isSubsetOf("operator", "c-old1", "c-old2");
         assertThat(API.names("persistentvolumeclaims"))
                 .filteredOn(name -> API.get("persistentvolumeclaims/" + name)
