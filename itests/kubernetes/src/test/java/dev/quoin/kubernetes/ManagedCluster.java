@@ -19,12 +19,12 @@ import java.util.Objects;
 
 /** An EtcdCluster as its user sees it. */
 record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
-    /** Takes the spec in YAML. */
+    /** Takes the spec in YAML. What that leaves out has coreos's defaults, such as an emptyDir. */
     void create(String spec) {
         kubernetes.apply(namespace, """
                 apiVersion: etcd.database.coreos.com/v1beta2
                 kind: EtcdCluster
-                metadata: {name: %s}
+                metadata: {name: %s, annotations: {etcd.database.coreos.com/defaults: '{}'}}
                 spec:
                 %s""".formatted(name, spec.indent(2)));
     }
@@ -34,20 +34,19 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
         kubernetes.kubectl("patch", "-n", namespace, "etcd", name, "--type=merge", "-p", "{\"spec\":" + spec + "}");
     }
 
-    /** Deletes it, and waits until its objects are gone. */
+    /** Deletes it with its data, and waits until its objects are gone. */
     void delete() {
+        deleteResource();
+        kubernetes.kubectl("delete", "-n", namespace, "pvc,secrets", "-l", "etcd_cluster=" + name);
+    }
+
+    /** Deletes only the EtcdCluster, and waits until Kubernetes has deleted what that owns. */
+    void deleteResource() {
         kubernetes.kubectl("delete", "-n", namespace, "etcd", name);
         eventually("deletion")
                 .until(() -> kubernetes
                         .kubectl(
-                                "get",
-                                "pods,services,pvc,pdb",
-                                "-n",
-                                namespace,
-                                "-l",
-                                "etcd_cluster=" + name,
-                                "-o",
-                                "name")
+                                "get", "pods,services,pdb", "-n", namespace, "-l", "etcd_cluster=" + name, "-o", "name")
                         .isBlank());
     }
 
