@@ -62,7 +62,9 @@ final class BesideFile {
             } else if (isOwn(flag) && !value.equals(settings.value(flag))) {
                 throw new Refusal(
                         Form.VERIFY, given + " contradicts " + flag.key() + " in " + file + "; remove one of them");
-            } else if (Protections.asks(flag, value) && !value.equals(settings.value(flag))) {
+            } else if (Protections.asks(flag, value)
+                    && !value.equals(settings.value(flag))
+                    && !new Protections(settings).isImplied(flag)) {
                 throw new Refusal(
                         Form.VERIFY,
                         given + " has no effect beside --config-file; remove it, and write "

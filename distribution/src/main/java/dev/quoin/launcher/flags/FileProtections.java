@@ -83,7 +83,7 @@ final class FileProtections {
     }
 
     private boolean isLost(Flag flag, Node node) {
-        if (!Protections.includes(flag)) {
+        if (!Protections.includes(flag) || new Protections(settings).isImplied(flag)) {
             return false;
         }
         try {

@@ -18,8 +18,8 @@ final class Validation {
     static final String ADVERTISE_REQUIRED =
             "--advertise-client-urls is required when --listen-client-urls is set explicitly";
 
-    /** The others, such as {@code ETCD_CA_CERT}, are what scripts use for their clients. */
-    private static final String LONG_VARIABLE = "ETCD_(?!CLIENT_CA_).{12,}";
+    /** The others, such as {@code ETCD_CA_CERT} and {@code ETCD_CLIENT_CERT_PATH}, are what scripts use for their clients. */
+    private static final String LONG_VARIABLE = "ETCD_(?!CLIENT_CA_).{12,}(?<!_PATH)";
 
     private final Settings settings;
 

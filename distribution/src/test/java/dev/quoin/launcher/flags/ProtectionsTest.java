@@ -57,6 +57,7 @@ class ProtectionsTest {
             strings = {
                 "TLS",
                 "ETCD_CA_CERT=a ETCD_CERTFILE=c ETCD_CLIENT_CA_FILE=a ETCD_CLIENT_CERT_FILE=c ETCD_CLIENT_SERVICE_HOST=h",
+                "ETCD_CLIENT_CERT_PATH=c ETCD_PEER_CLIENT_CERT_PATH=c",
                 "TLS --client-cert-auth --trusted-ca-file=a",
                 "TLS --client-crl-file=r --trusted-ca-file=a",
                 "TLS --client-cert-auth --ca-file=a --compatibility-level=3.3",
@@ -82,6 +83,7 @@ class ProtectionsTest {
             '  require-certificates: true'                          | line 5: require-certificates is no TLS setting
             '  cipher-suites: [A]'                                  | as cipher-suites: VALUE
             peer-transport-securty:~  trusted-ca-file: a            | line 6: trusted-ca-file would have no effect
+            peer-transport-security:~  peer-client-cert-auth: true  | line 6: peer-client-cert-auth would have no effect
             peer-security:~- trusted-ca-file: a                     | peer-transport-security: {trusted-ca-file: VALUE}
             '  trusted-ca-file: a~  trusted-ca-file: ""'            | line 5
             client-transport-security: {auto-tls: true}             | line 3: cert-file
@@ -99,6 +101,8 @@ class ProtectionsTest {
                 "  colour: false~  log-level: info",
                 "colour: blue~log: {file: a}~pid-file: b",
                 "base: &base {cert-file: p, key-file: q}~peer-transport-security: {<<: *base, cert-file: r}",
+                "listen-peer-urls: https://127.0.0.1:2~peer-transport-security:"
+                        + " {cert-file: c, key-file: k, trusted-ca-file: a, peer-client-cert-auth: true}",
                 "loop: &loop [*loop]"
             })
     void aLineThatAsksForNothingMoreIsNoReasonToRefuse(String more) throws IOException {

@@ -102,6 +102,13 @@ public final class Protections {
                         "peer-cert-allowed-hostname"));
     }
 
+    /** Whether a flag would add nothing: a peer port with TLS and a CA file demands certificates by itself. */
+    public boolean isImplied(Flag flag) {
+        return flag.name().equals("peer-client-cert-auth")
+                && hasTls("listen-peer-urls")
+                && isAsked("peer-trusted-ca-file");
+    }
+
     /** Without a CA, etcd checks no certificate, or accepts any that a public authority has issued. */
     private void requireAuthority(String prefix, List<String> checks) throws FlagValueException {
         if (!isAsked(prefix + "trusted-ca-file") && !isAsked(prefix + "ca-file")) {
