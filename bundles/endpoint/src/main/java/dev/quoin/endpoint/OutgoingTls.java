@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingTls implements PeerTlsPolicy, ClientTls {
     private final PeerProtection protection = new PeerProtection();
     private @Nullable EndpointSettings settings;
-    private @Nullable MemberTls tls;
+    private volatile @Nullable MemberTls tls;
     private @Nullable MemberTls clientTls;
     private String refusal = "not configured";
 
@@ -62,6 +62,10 @@ final class OutgoingTls implements PeerTlsPolicy, ClientTls {
     @Override
     public void supervise(@Nullable SSLSession session, CompletableFuture<Void> end) {
         protection.supervise(session, end);
+        MemberTls known = tls;
+        if (session != null && known != null) {
+            known.supervise(session, protection.timer(), end);
+        }
     }
 
     @Override

@@ -55,7 +55,7 @@ final class PeerProtection implements StatusSource, AutoCloseable {
         }
     }
 
-    /** Starts its thread on first use, so a member that never had the file has none. */
+    /** Starts its thread on first use, so a member without a peer CA has none. */
     private final ScheduledExecutorService timer =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("endpoint-peer-ca", true));
 
@@ -102,6 +102,10 @@ final class PeerProtection implements StatusSource, AutoCloseable {
         if (checks == null && (marked || settings.hasPeerCa()) && !timer.isShutdown()) {
             checks = timer.scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    ScheduledExecutorService timer() {
+        return timer;
     }
 
     Mode mode() {

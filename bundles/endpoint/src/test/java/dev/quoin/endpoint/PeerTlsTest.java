@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,7 @@ final class PeerTlsTest {
 
     private final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private Authority authority;
+    private SSLSession dialled;
 
     @BeforeEach
     void issue() throws Exception {
@@ -127,6 +129,39 @@ final class PeerTlsTest {
     }
 
     @Test
+    void aDiallerEndsTheConnectionsToAMemberWhoseCertificateOrCaIsWithdrawn() throws Exception {
+        Authority.Issued gone = authority.issueAs("gone", "member", "127.0.0.1");
+        Map<String, Object> dialler = flags("b");
+        dialler.put("peer-crl-file", authority.revoke(authority.issue("nobody")).toString());
+        OutgoingTls tls = new OutgoingTls();
+        tls.configure(Running.config(dialler));
+        try {
+            CompletableFuture<Void> kept = supervised("a", tls);
+            CompletableFuture<Void> revoked = supervised("gone", tls);
+            assertThat(revoked).isNotDone();
+
+            authority.revoke(gone);
+            revoked.get(30, TimeUnit.SECONDS);
+            assertThat(supervised("gone", tls)).isDone();
+            assertThat(supervised("a", tls)).isNotDone();
+            assertThat(kept).isNotDone();
+
+            Authority.create(directory, "another");
+            kept.get(30, TimeUnit.SECONDS);
+        } finally {
+            tls.protection().close();
+        }
+    }
+
+    /** Dials a member, and returns what completes when that connection must end. */
+    private CompletableFuture<Void> supervised(String listener, OutgoingTls tls) throws Exception {
+        assertThat(dial(flags(listener), tls)).endsWith("hello");
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        tls.supervise(dialled, end);
+        return end;
+    }
+
+    @Test
     void aStrangersDiallerIsRefused() throws Exception {
         Authority another = Authority.create(directory.resolve("another"), "authority");
         another.issueAs("b", "member", "127.0.0.1");
@@ -205,6 +240,7 @@ final class PeerTlsTest {
                 .sync()
                 .channel();
         handler.handshakeFuture().sync();
+        dialled = handler.engine().getSession();
         var unused = channel.writeAndFlush(Unpooled.copiedBuffer(REQUEST, StandardCharsets.US_ASCII));
         String text;
         try {

@@ -29,7 +29,7 @@ public interface PeerTlsPolicy extends PeerTls {
 
     /**
      * Completes {@code end} as soon as an open connection is no longer allowed, which may be at once: plain text has
-     * become forbidden, or its CA was removed. The caller must then close the connection, and must itself complete
+     * become forbidden, its certificate was revoked, or its CA was removed. The caller must then close the connection, and must itself complete
      * {@code end} when the connection closes for another reason.
      *
      * @param session null for a connection in plain text

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.x509.ChainVerifier;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -26,7 +27,7 @@ public final class ReloadingTls {
         this.contexts = contexts;
         this.clients = clients;
         this.verifies = verifies;
-        this.connections = new CertifiedConnections(contexts::trust, clients);
+        this.connections = new CertifiedConnections(contexts::trust, clients, ChainVerifier.CLIENT_AUTH);
     }
 
     /**

@@ -267,7 +267,10 @@ public final class Dialer {
 
     private void finish(Attempt attempt, Channel channel) {
         if (!supervise(channel, attempt.engine)) {
-            attempt.fail(new IOException("plain text is no longer allowed"));
+            attempt.fail(new IOException(
+                    attempt.engine == null
+                            ? "plain text is no longer allowed"
+                            : "its certificate is no longer accepted"));
         } else if (!attempt.connected.complete(channel)) {
             ChannelFuture unused = channel.close();
         }
