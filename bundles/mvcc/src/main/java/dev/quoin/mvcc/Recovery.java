@@ -89,18 +89,19 @@ final class Recovery {
     void checkCompactedRevision(boolean keepsTombstones) throws BackendException {
         long compacted = revisions.compacted;
         // Revision 1 is the empty store.
-        if (compacted > 1 && !(keepsTombstones && hasRecord(compacted))) {
+        if (compacted > 1 && !isComplete(compacted, keepsTombstones)) {
             revisions.incomplete = compacted;
         }
     }
 
-    private boolean hasRecord(long revision) throws BackendException {
+    /** The empty record with which a restore raises the revision is all that its revision ever had. */
+    private boolean isComplete(long revision, boolean keepsTombstones) throws BackendException {
         try (BackendSnapshot records = store.pin();
                 BackendSnapshot.Cursor cursor = records.scan(
                         Bucket.KEY,
                         RevisionKey.encode(revision, 0, false),
                         RevisionKey.encode(revision + 1, 0, false))) {
-            return cursor.next();
+            return cursor.next() && (keepsTombstones || cursor.value().length == 0);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.mvcc;
 import static dev.quoin.mvcc.TestStores.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccOptions;
@@ -93,6 +94,19 @@ class WatchersAndCompactionTest {
         assertThat(client.events).hasSize(events);
         assertThat(client.compacted).isEqualTo(compacted);
         assertThat(later.compacted).isZero();
+    }
+
+    @Test
+    void aWatcherMayStartAtTheRevisionToWhichARestoreHasRaisedTheStore() throws Exception {
+        byte[] raised = RevisionKey.encode(1000, 0, false);
+        StoreTxn txn = store.begin();
+        txn.put(Bucket.KEY, raised, new byte[0]);
+        txn.put(Bucket.META, MetaKeys.scheduledCompaction(), raised);
+        txn.end();
+        open(false);
+        Client client = new Client(1000);
+        catchUp();
+        assertThat(client.compacted).isZero();
     }
 
     @Test
