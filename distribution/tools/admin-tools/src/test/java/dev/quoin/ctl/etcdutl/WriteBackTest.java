@@ -197,6 +197,16 @@ class WriteBackTest {
         assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has version 2");
     }
 
+    @Test
+    void aFencedMemberIsRefusedAndKeepsItsDirectory() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        new StateFile(DataDirectory.of(root, ""), disk).update(state -> state.withFence("another hash"));
+        List<String> before = disk.list(member.resolve("snap"));
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("is fenced (another hash)");
+        assertThat(disk.list(member.resolve("snap"))).isEqualTo(before);
+    }
+
     /** Whether it came to its end. */
     private boolean run(Path member, Disk on) throws Exception {
         try {
