@@ -198,10 +198,12 @@ class CommandsTest {
         String position = Run.of(destination.endpoint(), "get at --print-value-only")
                 .result()
                 .strip();
-        Run.of(destination.endpoint(), "put at " + position + "000").result();
-        Run ahead = run(command);
-        assertThat(ahead.code()).isEqualTo(Exit.ERROR);
-        assertThat(ahead.err()).contains("behind the mirror's position");
+        for (String later : List.of(position + "000", "abc:1000000")) {
+            Run.of(destination.endpoint(), "put at " + later).result();
+            Run ahead = run(command);
+            assertThat(ahead.code()).isEqualTo(Exit.ERROR);
+            assertThat(ahead.err()).contains("behind the mirror's position");
+        }
     }
 
     private static List<String> keysAtDestination(String prefix) {

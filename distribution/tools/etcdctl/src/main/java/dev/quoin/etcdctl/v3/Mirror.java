@@ -110,14 +110,9 @@ final class Mirror {
                         session.client(), Keys.rangeOfPrefix(prefix).setCountOnly(true))
                 .getHeader();
         String source = Long.toHexString(header.getClusterId()) + ":";
-        long revision = session.arguments.has("rev") ? session.arguments.number("rev") - 1 : position(source);
-        if (!session.arguments.has("rev") && revision > header.getRevision()) {
-            throw Exit.error(
-                    Exit.ERROR,
-                    "the source is at revision " + header.getRevision() + ", behind the mirror's position " + revision
-                            + ", so it has lost writes that the destination has; nothing was changed. To copy the"
-                            + " source as it is now, delete the resume key at the destination");
-        }
+        long revision = session.arguments.has("rev")
+                ? session.arguments.number("rev") - 1
+                : position(source, header.getRevision());
         keepsRecords = !resumeKey.isEmpty() && mayKeepRecords();
         ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
         Future<?> unused = reports.scheduleAtFixedRate(
@@ -162,16 +157,27 @@ final class Mirror {
         return permitted;
     }
 
-    /** The revision to resume after, or 0. A position is valid only for the cluster that it was written for. */
-    private long position(String source) {
-        return resumeKey.isEmpty()
-                ? 0
+    /**
+     * The revision to resume after, or 0. A position is valid only for the cluster that it was written for. It also throws if another
+     * cluster is behind the position: that one is new or the wrong one, and a copy of it would delete the mirrored keys.
+     */
+    private long position(String source, long sourceRevision) {
+        String stored = resumeKey.isEmpty()
+                ? ""
                 : read(destination, RangeRequest.newBuilder().setKey(resumeKey)).getKvsList().stream()
                         .map(kv -> kv.getValue().toStringUtf8())
-                        .filter(value -> value.matches(source + "\\d{1,18}"))
-                        .mapToLong(value -> Long.parseLong(value.substring(source.length())))
                         .findFirst()
-                        .orElse(0);
+                        .orElse("");
+        long revision =
+                stored.matches("[0-9a-f]+:\\d{1,18}") ? Long.parseLong(stored.substring(stored.indexOf(':') + 1)) : 0;
+        if (revision > sourceRevision) {
+            throw Exit.error(
+                    Exit.ERROR,
+                    "the source is at revision " + sourceRevision + ", behind the mirror's position " + revision
+                            + ", so it lacks writes that the destination has; nothing was changed. Check --endpoints."
+                            + " To copy the source as it is now, delete the resume key at the destination");
+        }
+        return stored.startsWith(source) ? revision : 0;
     }
 
     /** Copies page by page, and returns the revision of the copy. */
