@@ -12,6 +12,7 @@ import dev.quoin.api.mvcc.WatchStream;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.env.SystemClock;
@@ -93,6 +94,34 @@ final class ClusterTest {
         // It goes on by the log.
         other.putAndWait("after", "x");
         await(() -> "x".equals(away.get("after")));
+    }
+
+    @Test
+    void aClientsSnapshotHasEveryAcknowledgedWriteUnlessTheMemberStaysWithoutALeader() throws Exception {
+        for (String name : List.of("a", "b", "c")) {
+            Map<String, Object> settings = WiredMember.settings(name, CLUSTER);
+            // The member that returns then finds its leader at once, and causes no election.
+            settings.put("pre$_$vote", "true");
+            settings.put("election$_$timeout", 1000L);
+            members.add(WiredMember.start(new CrashableDisk(), network, settings));
+        }
+        awaitReady();
+        WiredMember away = follower();
+        WiredMember other = otherThan(away);
+        network.isolate(away.id(), true);
+        long written = other.putAndWait("k", "v");
+        assertThat(revisionOfSnapshot(away).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                .isLessThan(written);
+
+        CompletableFuture<Long> revision = revisionOfSnapshot(away);
+        network.isolate(away.id(), false);
+        assertThat(revision.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(written);
+    }
+
+    private static CompletableFuture<Long> revisionOfSnapshot(WiredMember member) {
+        FutureReply<PinnedImage> reply = new FutureReply<>();
+        member.requests().snapshot(Caller.ANONYMOUS, reply);
+        return reply.thenApply(pinned -> pinned.header().getRevision());
     }
 
     @Test

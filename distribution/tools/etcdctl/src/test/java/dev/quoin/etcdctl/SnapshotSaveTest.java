@@ -2,6 +2,8 @@ package dev.quoin.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -22,30 +24,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which members {@code snapshot save} asks for a snapshot. */
+/** When {@code snapshot save} warns. Like a learner, the member refuses linearizable reads. */
 class SnapshotSaveTest {
-    private static final String ASKED = "asked for the snapshot";
-
     @ParameterizedTest
-    @CsvSource({
-        "1, true, true, true, false",
-        "1, false, true, false, false",
-        "0, false, true, true, true",
-        "1, false, false, true, true"
-    })
-    void refusesOnlyAMemberThatStaysBehindItsLeader(
-            long leader, boolean catchesUp, boolean readsLocally, boolean asked, boolean warns, @TempDir Path directory)
+    @CsvSource({"1, true, false", "0, true, true", "1, false, true"})
+    void warnsOnlyOfAMemberThatCannotCatchUp(long leader, boolean reads, boolean warns, @TempDir Path directory)
             throws IOException {
         Server member = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(maintenance(leader))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
                     public void range(RangeRequest request, StreamObserver<RangeResponse> reply) {
-                        if (request.getSerializable() ? readsLocally : catchesUp) {
+                        if (request.getSerializable() && reads) {
                             reply.onNext(RangeResponse.getDefaultInstance());
                             reply.onCompleted();
                         } else {
-                            reply.onError(Status.DEADLINE_EXCEEDED.asException());
+                            reply.onError(Status.FAILED_PRECONDITION.asException());
                         }
                     }
                 })
@@ -53,8 +47,7 @@ class SnapshotSaveTest {
                 .start();
         try {
             Run save = Run.of("127.0.0.1:" + member.getPort(), "snapshot save " + directory.resolve("file"));
-            assertThat(save.code()).isNotZero();
-            assertThat(save.err()).contains(asked ? ASKED : "has not caught up");
+            assertThat(save.code()).isZero();
             assertThat(save.err().contains("Warning")).isEqualTo(warns);
         } finally {
             member.shutdownNow();
@@ -71,7 +64,12 @@ class SnapshotSaveTest {
 
             @Override
             public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> reply) {
-                reply.onError(Status.ABORTED.withDescription(ASKED).asException());
+                byte[] page = new byte[4096];
+                byte[] digest = Hashing.sha256().hashBytes(page).asBytes();
+                reply.onNext(SnapshotResponse.newBuilder()
+                        .setBlob(ByteString.copyFrom(page).concat(ByteString.copyFrom(digest)))
+                        .build());
+                reply.onCompleted();
             }
         };
     }

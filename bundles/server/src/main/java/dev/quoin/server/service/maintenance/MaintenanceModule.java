@@ -56,6 +56,7 @@ public final class MaintenanceModule {
                 member.headers(),
                 cluster.transfers(),
                 pipeline.workers(),
+                new SnapshotWait(member, pipeline),
                 member.clock(),
                 member.meters());
         peerHandler = new HashKvHandler(member::keyValues, pipeline.workers(), member.level(), member.clusterId());

@@ -67,6 +67,7 @@ public final class MaintenanceService {
     private final Headers headers;
     private final Transfers transfers;
     private final Workers workers;
+    private final SnapshotWait snapshotWait;
     private final Clock clock;
     private final Histogram snapshotSeconds;
 
@@ -83,13 +84,14 @@ public final class MaintenanceService {
             Downgrades downgrades,
             LogReads logReads) {}
 
-    public MaintenanceService(
+    MaintenanceService(
             State state,
             Proposals proposals,
             Guard guard,
             Headers headers,
             Transfers transfers,
             Workers workers,
+            SnapshotWait snapshotWait,
             Clock clock,
             Meters meters) {
         this.state = state;
@@ -98,6 +100,7 @@ public final class MaintenanceService {
         this.headers = headers;
         this.transfers = transfers;
         this.workers = workers;
+        this.snapshotWait = snapshotWait;
         this.clock = clock;
         this.snapshotSeconds = meters.histogram(
                 "etcd_disk_backend_snapshot_duration_seconds",
@@ -193,7 +196,7 @@ public final class MaintenanceService {
 
     public void snapshot(Reply<PinnedImage> reply) {
         if (!guard.refused(Action.SNAPSHOT, reply)) {
-            workers.maintain(reply, () -> stream(reply));
+            snapshotWait.then(reply, () -> workers.maintain(reply, () -> stream(reply)));
         }
     }
 

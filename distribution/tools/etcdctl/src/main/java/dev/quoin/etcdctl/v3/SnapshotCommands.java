@@ -102,7 +102,6 @@ final class SnapshotCommands {
                     "snapshot must be requested to one selected node, not multiple "
                             + GoText.list(session.endpoints()));
         }
-        CatchUp.await(session);
         Path file = Path.of(session.arguments.get(0)).toAbsolutePath();
         Path part = Path.of(file + ".part");
         StringBuilder version = new StringBuilder();
@@ -115,6 +114,7 @@ final class SnapshotCommands {
             Exit failure = session.failure(e);
             throw failure.reworded(Exit.INTERRUPTED, failure.reason());
         }
+        StaleSnapshot.warn(session);
         session.println("Snapshot saved at " + session.arguments.get(0));
         if (session.level >= 6 && !version.isEmpty()) {
             session.println("Server version " + version);
