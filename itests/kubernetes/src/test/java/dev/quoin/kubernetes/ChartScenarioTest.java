@@ -56,6 +56,17 @@ final class ChartScenarioTest {
                 .isTrue();
     }
 
+    /** Argo CD renders the chart in this way, and deletes hooks. */
+    @Test
+    void crdsThatAreRenderedWithoutAClusterAreNoHooks() throws IOException {
+        assertThat(template("--include-crds"))
+                .filteredOn(ChartScenarioTest::isCrd)
+                .hasSize(3)
+                .allSatisfy(crd -> assertThat(crd.at("/metadata/annotations").toString())
+                        .doesNotContain("helm.sh/hook")
+                        .contains("Prune=false,Delete=false"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"alerts-test.yaml", "silence-test.yaml"})
     void alertsFireOnFaultsOnly(String tests) throws IOException {
@@ -89,10 +100,18 @@ final class ChartScenarioTest {
     /** The objects by kind. */
     private Map<String, JsonNode> render(String values) throws IOException {
         Path file = Files.writeString(directory.resolve("values.yaml"), values);
-        String all =
-                run("helm", "template", "test", Programs.CHART, "--namespace=good", "--no-hooks", "--values=" + file);
-        return YAML.readerFor(JsonNode.class).<JsonNode>readValues(all).readAll().stream()
+        return template("--values=" + file).stream()
+                .filter(object -> !isCrd(object))
                 .collect(Collectors.toMap(object -> object.path("kind").asText(), object -> object));
+    }
+
+    private static List<JsonNode> template(String option) throws IOException {
+        String all = run("helm", "template", "test", Programs.CHART, "--namespace=good", option);
+        return YAML.readerFor(JsonNode.class).<JsonNode>readValues(all).readAll();
+    }
+
+    private static boolean isCrd(JsonNode object) {
+        return object.path("kind").asText().equals("CustomResourceDefinition");
     }
 
     private static String run(String... command) {
