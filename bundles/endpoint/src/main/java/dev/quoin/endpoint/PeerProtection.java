@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 final class PeerProtection implements StatusSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProtection.class);
     private static final long CHECK_MILLIS = 500;
+    private static final String FLAG_IS_GONE = "this member has used --peer-ca-key-file, and now lacks it, so members"
+            + " that have the file may refuse it; set it again, unless the cluster is giving the file up";
 
     private record Sources(Path file, Path clientAuthorities, Path dataDir) {}
 
@@ -90,6 +92,9 @@ final class PeerProtection implements StatusSource, AutoCloseable {
         marked = marker.exists();
         if (!settings.hasPeerCa()) {
             mode = Mode.BY_SCHEME;
+            if (marked) {
+                LOG.warn(FLAG_IS_GONE);
+            }
         } else {
             mode = marked || marker.memberIsNew() ? Mode.REQUIRED : Mode.PREFERRED;
             LOG.atInfo()
@@ -223,6 +228,9 @@ final class PeerProtection implements StatusSource, AutoCloseable {
                     + " --peer-ca-key-file: "
                     + plain.stream().map(MemberUrl::toString).collect(Collectors.joining(", "))
                     + "; start them with the file, or remove them");
+        }
+        if (mode == Mode.BY_SCHEME && marked && plain == null) {
+            return List.of(FLAG_IS_GONE);
         }
         return markerFailure.isEmpty() ? List.of() : List.of(markerFailure);
     }
