@@ -42,6 +42,9 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
     /** The prefix of the PID under which a local configuration waits while a deployed one takes its place. */
     private static final String REPLACED = "dev.quoin.deploy.replaced.";
 
+    /** A framework property that only Quoin's launcher sets. Its Config Admin is private, and keeps nothing from one start to the next. */
+    private static final String LAUNCHER = "quoin.bundles";
+
     private static final String BARRIER = "dev.quoin.deploy.barrier";
     private static final String ANY_LOCATION = "?";
     private static final int SECRET_BYTES_MAX = 1 << 20;
@@ -51,7 +54,7 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
         List<String> pids = new ArrayList<>();
         for (String pid : content.configurations().keySet()) {
             Map<String, Object> wanted = resolve(content, pid);
-            Map<String, Object> present = read(pid);
+            Map<String, Object> present = withholds(content, pid) ? readWithheld(pid) : read(pid);
             // A host adds properties of its own, so the mark lists ours.
             if (!wanted.entrySet().stream()
                     .allMatch(entry -> Objects.deepEquals(entry.getValue(), present.get(entry.getKey())))) {
@@ -102,17 +105,49 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
         if (!local.isEmpty() && !local.containsKey(MARK)) {
             open(backup(pid)).update(FrameworkUtil.asDictionary(local));
         }
-        open(pid).update(FrameworkUtil.asDictionary(resolve(content, pid)));
+        Map<String, Object> properties = resolve(content, pid);
+        if (withholds(content, pid)) {
+            SecretDelivery.of(context).put(pid, properties);
+            open(pid)
+                    .update(FrameworkUtil.asDictionary(Map.of(
+                            MARK,
+                            Objects.requireNonNull(properties.get(MARK)),
+                            SecretDelivery.CONDITION,
+                            SecretDelivery.UNMET)));
+        } else {
+            open(pid).update(FrameworkUtil.asDictionary(properties));
+            forget(pid, local);
+        }
+    }
+
+    /** Returns whether a configuration has a secret that a host's Config Admin would store. */
+    private boolean withholds(Content content, String pid) {
+        return content.configurations().getOrDefault(pid, Map.of()).values().stream()
+                        .anyMatch(setting -> setting.kind() == Setting.Kind.FILE || setting.kind() == Setting.Kind.ENV)
+                && context.getProperty(LAUNCHER) == null;
+    }
+
+    /** Returns nothing for a configuration that an earlier release stored with its secret, so that it is replaced. */
+    private Map<String, Object> readWithheld(String pid) throws DeployException {
+        return SecretDelivery.isWithheld(read(pid)) ? SecretDelivery.of(context).get(pid) : Map.of();
+    }
+
+    private void forget(String pid, Map<String, Object> replaced) {
+        if (SecretDelivery.isWithheld(replaced)) {
+            SecretDelivery.of(context).remove(pid);
+        }
     }
 
     private void remove(String pid) throws DeployException, IOException {
+        Map<String, Object> deployed = read(pid);
         Map<String, Object> local = read(backup(pid));
         if (!local.isEmpty()) {
             open(pid).update(FrameworkUtil.asDictionary(local));
             open(backup(pid)).delete();
-        } else if (read(pid).containsKey(MARK)) {
+        } else if (deployed.containsKey(MARK)) {
             open(pid).delete();
         }
+        forget(pid, deployed);
     }
 
     /** Config Admin delivers its events in order, so SCR has handled the earlier ones when a later one arrives. */

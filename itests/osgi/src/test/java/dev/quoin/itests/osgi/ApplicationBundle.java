@@ -53,7 +53,7 @@ record ApplicationBundle(Path directory) {
     private Path pack(String name, String attributes, String body) throws IOException {
         String headers = """
                 Export-Package: %s;version=1.0.0
-                Import-Package: org.osgi.service.condition
+                Import-Package: org.osgi.service.condition;resolution:=optional
                 Service-Component: component.xml""".formatted(Witness.class.getPackageName());
         String component =
                 "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.3.0' name='%s' immediate='true' %s>%s</scr:component>"

@@ -2,13 +2,17 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Shell;
 import dev.quoin.itests.support.TestJar;
 import dev.quoin.itests.support.Tools;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -19,24 +23,46 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafDeployTest {
+    private static final String SECRET = "MARKED-SECRET-";
+
+    private KarafContainer karaf;
+
+    @AfterEach
+    void stop() throws IOException {
+        if (karaf != null) {
+            karaf.close();
+            Files.writeString(Path.of("target", "karaf-deploy.log"), karaf.log());
+        }
+    }
+
+    /** Returns Karaf's files that contain a secret. */
+    private String leaks() throws Exception {
+        return new Shell(karaf.home().getParent()).run("grep -rlF " + SECRET + " karaf || test $? = 1");
+    }
+
     @Test
-    void theMemberTakesAllButTheBundles(@TempDir Path directory) throws Exception {
+    void theMemberTakesAllButTheBundlesAndKarafStoresNoSecret(@TempDir Path directory) throws Exception {
         int port = Ports.free();
         String key = "--signing-key=" + directory.resolve("deploy.key");
         String endpoint = "--endpoints=127.0.0.1:" + port;
         assertThat(Tools.quoin("deploy", "keygen", key).status()).isZero();
-        Path file = Files.writeString(
-                directory.resolve("cluster.yaml"), """
+        Path secret = Files.writeString(directory.resolve("secret"), SECRET + "1\n");
+        Path file = Files.writeString(directory.resolve("cluster.yaml"), """
                 bundles: [%s]
-                configurations: {com.example.plugin: {colour: green}}
+                configurations:
+                  com.example.plugin: {colour: green}
+                  app: {value: {file: %s}}
                 required-filters: [limits]
                 engine: mvstore
                 trial: 100ms
-                """.formatted(TestJar.bundle("com.example.unwanted")
-                        .headerLines("Bundle-Name: Unwanted")
-                        .write(directory.resolve("com.example.unwanted.jar"))));
-        try (KarafContainer karaf = KarafContainer.unpacked(directory);
-                Client client = new Client(port)) {
+                """.formatted(
+                        TestJar.bundle("com.example.unwanted")
+                                .headerLines("Bundle-Name: Unwanted")
+                                .write(directory.resolve("com.example.unwanted.jar")),
+                        secret));
+        ApplicationBundle application = new ApplicationBundle(directory);
+        karaf = KarafContainer.unpacked(Files.createDirectory(directory.resolve("karaf")));
+        try (Client client = new Client(port)) {
             karaf.configure(
                     MemberSettings.ENDPOINT,
                     Map.of(
@@ -48,7 +74,9 @@ final class KarafDeployTest {
                     "dev.quoin.member",
                     Map.of("deploy-public-keys", directory.resolve("deploy.pub").toString()));
             karaf.shell("kar:install "
-                    + Path.of(System.getProperty("quoin.kar")).normalize().toUri() + "; feature:install quoin-deploy");
+                    + Path.of(System.getProperty("quoin.kar")).normalize().toUri()
+                    + "; feature:install quoin-deploy; bundle:install -s "
+                    + application.configured("plugin").toUri());
             client.putWhenServed("before", "v");
 
             Output applied = Tools.quoin("deploy", "apply", file.toString(), key, endpoint, "--timeout=2m");
@@ -60,6 +88,29 @@ final class KarafDeployTest {
                     .contains("green")
                     .doesNotContain("com.example.unwanted");
             client.put("after", "v");
+            String first = "up " + SECRET + "1";
+            application.await("plugin", first);
+            assertThat(leaks()).isEmpty();
+
+            Files.writeString(secret, SECRET + "2");
+            applied = Tools.quoin("deploy", "apply", file.toString(), key, endpoint, "--timeout=2m");
+            assertThat(applied.status()).as(applied.text()).isZero();
+            String second = "up " + SECRET + "2";
+            application.await("plugin", first, "down", second);
+
+            // This command saves the configuration to a file in etc/.
+            karaf.shell("config:property-get -p app value; bundle:stop dev.quoin.deploy");
+            karaf = karaf.startedAgain();
+            Await.that("the plugin's start")
+                    .atMost(Client.PATIENCE)
+                    .untilAsserted(() -> assertThat(karaf.shell("bundle:list -s"))
+                            .containsPattern("(Active|Waiting).*application.plugin"));
+            String since = "(down," + second + ",)*down";
+            application.await("plugin", first, "down", second, since);
+            karaf.shell("bundle:start dev.quoin.deploy");
+            application.await("plugin", first, "down", second, since, second);
+            client.putWhenServed("restarted", "v");
+            assertThat(leaks()).isEmpty();
         }
     }
 }
