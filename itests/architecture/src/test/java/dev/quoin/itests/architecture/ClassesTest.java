@@ -34,6 +34,8 @@ final class ClassesTest {
             "dev.quoin.calls.member",
             "dev.quoin.client.progress",
             "dev.quoin.common.admission",
+            "dev.quoin.common.browser",
+            "dev.quoin.common.datadir",
             "dev.quoin.common.errors",
             "dev.quoin.common.file",
             "dev.quoin.common.http",
