@@ -173,7 +173,12 @@ record ReplicatedState(
         HeapLimit heap = new HeapLimit(dependencies, MemberJvm.heapBytes());
         heap.observe(meters);
         // The engines reuse freed space, so a member without an operator is spared etcd's defragmentation.
-        LongSupplier size = options.isListed() ? () -> store().sizeInUse() : () -> store().totalSize();
+        // Otherwise the retention auto would give up the history of a full store, and gain no room by that.
+        boolean defaultRetention = options.compaction().retention().isEmpty();
+        LongSupplier size = () -> options.isListed()
+                        || (defaultRetention && membership.defaultRetention().isAuto())
+                ? store().sizeInUse()
+                : store().totalSize();
         return new Quota(
                 options.storage().quotaBytes(), () -> membership.appliesFrom(CompatibilityLevel.V3_5), size, heap);
     }
