@@ -3,12 +3,15 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.Tools;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -30,6 +33,8 @@ final class KarafConfigTest {
     private static final String TYPES = ", 'f:Float': 0.1, 'c:Character': 'é', 'l:Collection<Long>': [2, 1], 'e': [],"
             + " 'b:byte[]': [-1], 'A b': ' ${x} = \\\\ \\n'";
 
+    private final int clientPort = Ports.free();
+    private final int peerPort = Ports.free();
     private Server etcd;
     private KarafContainer karaf;
 
@@ -73,13 +78,15 @@ final class KarafConfigTest {
     }
 
     @Test
-    void whatTheOperatorWroteStaysUnlessItIsForced(@TempDir Path directory) throws Exception {
+    void whatTheOperatorWroteStaysUnlessItIsForcedAndALostProtectionOpensNoPort(@TempDir Path directory)
+            throws Exception {
         SystemEtcd.assumeInstalled();
         etcd = SystemEtcd.start(directory.resolve("etcd"));
         karaf = KarafContainer.unpacked(Files.createDirectory(directory.resolve("karaf")));
         Path etc = karaf.home().resolve("etc");
         karaf.write("dev.quoin.client", Map.of("endpoints", etcd.endpoint()));
         karaf.write("dev.quoin.config", Map.of("client.target", "(quoin.role=remote)"));
+        configureListeners("client-cert-auht", "true");
         karaf.write("file", Map.of("port", "7"));
         karaf.write("forced", Map.of("port", "7"));
         for (String pid : List.of("edited", "file", "forced", "gone")) {
@@ -120,6 +127,38 @@ final class KarafConfigTest {
         assertThat(ports("file", "forced", "gone")).isEqualTo("7 10 9");
         for (String pid : List.of("file", "forced", "gone")) {
             assertThat(etc.resolve(pid + ".cfg")).content().contains("port");
+        }
+
+        // The listeners never had a configuration in force, so each of these is a first one.
+        karaf.shell("feature:start quoin");
+        assertNoPortOpens("client-cert-auht: unknown key");
+        configureListeners("client-cert-auth", "true");
+        assertNoPortOpens("client-cert-auth needs");
+        configureListeners("client-cert-auth", "false");
+        Await.that("the ports").atMost(Client.PATIENCE).until(() -> isOpen(clientPort) && isOpen(peerPort));
+    }
+
+    /** Asks for TLS without a CA, and sets one more key. */
+    private void configureListeners(String key, String value) throws IOException {
+        Map<String, String> settings = new HashMap<>(Map.of("auto-tls", "true", key, value));
+        settings.put("listen-client-urls", "https://127.0.0.1:" + clientPort);
+        settings.put("listen-peer-urls", "http://127.0.0.1:" + peerPort);
+        karaf.configure(MemberSettings.ENDPOINT, settings);
+    }
+
+    private void assertNoPortOpens(String problem) {
+        Await.that("the refusal of " + problem)
+                .atMost(Client.PATIENCE)
+                .untilAsserted(() -> assertThat(karaf.shell("quoin:status"))
+                        .containsPattern("dev.quoin.endpoint: .*" + problem + ".*no configuration is in force"));
+        assertThat(List.of(clientPort, peerPort)).as(problem).noneMatch(KarafConfigTest::isOpen);
+    }
+
+    private static boolean isOpen(int port) {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
         }
     }
 }
