@@ -33,6 +33,9 @@ final class OverdueLeases {
     /** Clients renew after about a third of the time to live. From this one on, a renewal in the last second is therefore late. */
     private static final int LAST_SECOND_IS_LATE_TTL = 5;
 
+    /** A queue counts as empty when no late renewal has left it for this long. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final Supplier<Lessor> lessor;
     private final Clock clock;
 
@@ -71,13 +74,13 @@ final class OverdueLeases {
         }
     }
 
-    /** The grace lasts for as long as it is, so it ends soon after the last late renewal. */
+    /** Keeps the longest grace of the last second, and lets it end when late renewals have stopped. */
     private void allowGrace(long seconds) {
         long now = clock.nanos();
         long nanos = TimeUnit.SECONDS.toNanos(Math.min(seconds, DELAY_SECONDS_MAX));
-        if (now + nanos - graceEndNanos >= 0) {
+        if (nanos >= graceNanos || graceEndNanos - now < QUIET_NANOS / 2) {
             graceNanos = nanos;
-            graceEndNanos = now + nanos;
+            graceEndNanos = now + QUIET_NANOS;
         }
     }
 

@@ -109,6 +109,16 @@ class LeaseExpiryTest {
     }
 
     @Test
+    void oneVeryLateRenewalDelaysOtherLeasesByTwoSeconds() throws Exception {
+        grant(7, 10);
+        grant(8, 10);
+        clock.pass(Duration.ofMinutes(5));
+        overdue.renew(7);
+        runFor(2);
+        assertThat(revoked()).containsExactly(8L);
+    }
+
+    @Test
     void portsThatAreNeverReadDelayARevocationByThirtySeconds() throws Exception {
         backlog.bind(CompletableFuture::new);
         grant(7, 10);
