@@ -173,8 +173,12 @@ class ProbesTest {
 
     @Test
     void bothAlarmsFailHealthButOnlyCorruptionFailsReadiness() {
-        // These are the settings of a first copy without the list.
-        ApplicationContext member = start(unlisted().properties("quoin.member.join=", "quoin.member.replace=true"));
+        // These are the settings of a first copy without the list. The retention auto would disarm NOSPACE.
+        ApplicationContext member = start(unlisted()
+                .properties(
+                        "quoin.member.join=",
+                        "quoin.member.replace=true",
+                        "quoin.member.flags.auto-compaction-retention=0"));
         ApplicationContext client = start(application(
                 "quoin.members=a=http://" + peerAddress(),
                 "quoin.member.name=b",
