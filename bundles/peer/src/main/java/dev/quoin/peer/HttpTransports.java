@@ -52,6 +52,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
 
     void secure(@Nullable PeerTlsPolicy next) {
         tls.set(next);
+        scheduleReports();
     }
 
     @Nullable
@@ -61,11 +62,28 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
 
     void expectKeyFile(boolean expected) {
         tls.expectKeyFile(expected);
+        scheduleReports();
     }
 
     /** Says whether the member serves. Only then does the open transport know all members. */
     void serving(boolean now) {
         serving = now;
+    }
+
+    /** Only a member with a peer CA file reports, so that the threads of any other still start on first use. */
+    private synchronized void scheduleReports() {
+        if (reports != null) {
+            reports.cancel(false);
+            reports = null;
+        }
+        HttpTransport transport = open;
+        if (transport != null && !closed && tls.hasKeyFile()) {
+            reports = dialers()
+                    .raft()
+                    .loops()
+                    .loops()
+                    .scheduleWithFixedDelay(() -> report(transport), 0, REPORT_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Tells the provider of TLS what only the transport knows. */
@@ -97,12 +115,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         TransportContext context = new TransportContext(through.loops(), through, requests, clock, meters);
         HttpTransport transport = new HttpTransport(local, receiver, context, handler);
         open = transport;
-        if (reports != null) {
-            reports.cancel(false);
-        }
-        reports = through.loops()
-                .loops()
-                .scheduleWithFixedDelay(() -> report(transport), 0, REPORT_MILLIS, TimeUnit.MILLISECONDS);
+        scheduleReports();
         return transport;
     }
 

@@ -31,6 +31,11 @@ public final class TlsSource {
         keyFile = expected;
     }
 
+    /** Whether the settings or the service say that the member has a {@code --peer-ca-key-file}. */
+    public boolean hasKeyFile() {
+        return keyFile || mode() != PeerTlsPolicy.Mode.BY_SCHEME;
+    }
+
     public @Nullable PeerTlsPolicy current() {
         return service;
     }

@@ -67,6 +67,8 @@ final class MetatypeTest {
                     Set<String> read = values(component.getElementsByTagName("property"), "name");
                     // Service properties.
                     read.removeIf(name -> name.contains(".") || name.equals("backend"));
+                    // Only the launcher sets this key, so no container should offer it.
+                    read.remove("standalone");
                     for (String pid :
                             component.getAttribute("configuration-pid").split(" ", -1)) {
                         read.removeAll(described.get(pid.replace(".effective", "")));
