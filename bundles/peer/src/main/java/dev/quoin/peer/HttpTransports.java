@@ -68,9 +68,17 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     /** Says whether the member serves. Only then does the open transport know all members. */
     void serving(boolean now) {
         serving = now;
+        HttpTransport transport;
+        synchronized (this) {
+            transport = open;
+        }
+        // Without a peer CA file this is the only report. It tells that the member has given the file up.
+        if (transport != null) {
+            report(transport);
+        }
     }
 
-    /** Only a member with a peer CA file reports, so that the threads of any other still start on first use. */
+    /** Only a member with a peer CA file reports regularly, so that the threads of any other still start on first use. */
     private synchronized void scheduleReports() {
         if (reports != null) {
             reports.cancel(false);
