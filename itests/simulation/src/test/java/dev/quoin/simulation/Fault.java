@@ -7,6 +7,8 @@ enum Fault {
     MESSAGE_DELAYED,
     /** A message travels between machines that are far apart for the whole simulation. */
     LASTING_DELAY,
+    /** Entries or a snapshot waited for a slow link. */
+    LINK_SLOW,
     MESSAGE_DUPLICATED,
     /** It arrives after one that was sent later the same way. */
     MESSAGE_OVERTAKEN,

@@ -5,6 +5,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.peer.SnapshotSink;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import java.io.ByteArrayOutputStream;
@@ -62,10 +63,11 @@ final class MachineTransport implements PeerTransport {
             world.traps().sent(here, message);
             world.walReads().ifPresent(reads -> reads.sent(here, message));
             Machine target = peer.machine();
+            long bytes = message.entries().stream().mapToLong(Entry::size).sum();
+            boolean mayRepeat = message.type() != MessageType.PROP;
             boolean left = target != null
                     && (peer.canBeDialed() || isReachedBy(message.to()))
-                    && world.network()
-                            .carry(here, target, message.type() != MessageType.PROP, () -> arrive(target, message));
+                    && world.network().carry(here, target, mayRepeat, bytes, () -> arrive(target, message));
             // A process with another ID, or with none yet, refuses the message.
             reachable(
                     message.to(),
@@ -134,6 +136,7 @@ final class MachineTransport implements PeerTransport {
                                             here,
                                             target,
                                             false,
+                                            state.length,
                                             () -> storeSnapshot(target, message, mediaType, state, over)));
         }
         // A connection that breaks is noticed in the end.

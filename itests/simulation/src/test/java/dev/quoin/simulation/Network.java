@@ -21,6 +21,7 @@ final class Network {
     private final Scheduler scheduler;
     private final Random random;
     private final Tally tally;
+    private final SlowLinks slowLinks;
     private final Map<Way, Fault> cuts = new HashMap<>();
 
     /** The number of the latest message that arrived each way. */
@@ -41,6 +42,12 @@ final class Network {
         this.scheduler = scheduler;
         this.tally = tally;
         this.random = random;
+        this.slowLinks = new SlowLinks(scheduler, tally);
+    }
+
+    /** The limits of bandwidth, which {@link #heal} does not end. */
+    SlowLinks slowLinks() {
+        return slowLinks;
     }
 
     void conditions(double itsLoss, double itsDuplication, long latencyMillisMax) {
@@ -67,7 +74,7 @@ final class Network {
 
     /** Whether every message on an open way arrives, and takes little more than the lasting delay. */
     boolean reliable() {
-        return loss == 0 && latencyMicrosMax <= LATENCY_MICROS;
+        return loss == 0 && latencyMicrosMax <= LATENCY_MICROS && !slowLinks.any();
     }
 
     /** How often a way was cut or the conditions were changed. */
@@ -117,6 +124,11 @@ final class Network {
      *     over TCP does that
      */
     boolean carry(Machine from, Machine to, boolean mayRepeat, Runnable arrival) {
+        return carry(from, to, mayRepeat, 0, arrival);
+    }
+
+    /** The same for entries or a snapshot of this size, which a slow link holds up. */
+    boolean carry(Machine from, Machine to, boolean mayRepeat, long bytes, Runnable arrival) {
         if (to.process() == null) {
             return false;
         }
@@ -128,6 +140,10 @@ final class Network {
         sent++;
         if (random.nextDouble() < loss) {
             tally.count(Fault.MESSAGE_LOST);
+            return true;
+        }
+        if (slowLinks.holds(from, to, bytes, () -> deliver(from, to, arrival))) {
+            disturbances++;
             return true;
         }
         deliver(from, to, arrival);

@@ -94,7 +94,15 @@ final class World {
             world.machines.forEach(machine -> machine.pace().slowCatchUp());
             new BulkClient(world, new Random(world.random.nextLong())).start();
         }
+        if (Math.floorMod(seed, 3) == 1) {
+            world.addSlowLinks();
+        }
         return world;
+    }
+
+    /** Now and then slows the links from the leader, for some seconds. Before {@link #run}. */
+    void addSlowLinks() {
+        network.slowLinks().strikeNowAndThen(this, new Random(random.nextLong()));
     }
 
     /** Gives the members a cache of a few entries, and lets some of their reads from the WAL fail. Before {@link #run}. */
@@ -195,6 +203,7 @@ final class World {
     void end() throws Exception {
         peace = true;
         operator.forget();
+        network.slowLinks().end();
         nemesis.relax();
         runUntil(this::idle, PEACE_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "clients come to an end");
         runUntil(this::settled, PEACE_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "all members have the same");
