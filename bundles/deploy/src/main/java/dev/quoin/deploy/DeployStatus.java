@@ -1,5 +1,6 @@
 package dev.quoin.deploy;
 
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Progress;
@@ -45,7 +46,7 @@ final class DeployStatus implements StatusSource {
     }
 
     @Override
-    public List<String> problems() {
+    public List<Problem> problems() {
         Progress now = progress.get();
         List<String> problems = new ArrayList<>(differences);
         if (now.phase() == Progress.Phase.BLOCKED) {
@@ -54,7 +55,7 @@ final class DeployStatus implements StatusSource {
         if (!error.isEmpty()) {
             problems.add("the member cannot follow deployments: " + error);
         }
-        return problems;
+        return problems.stream().map(Problem.Code.DEPLOYMENT::with).toList();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quoin.endpoint;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.InstantSource;
@@ -70,7 +71,7 @@ public final class CertificateExpiryComponent implements StatusSource {
     }
 
     @Override
-    public List<String> problems() {
-        return expiry.problems();
+    public List<Problem> problems() {
+        return expiry.problems().stream().map(Problem.Code.CERTIFICATE::with).toList();
     }
 }

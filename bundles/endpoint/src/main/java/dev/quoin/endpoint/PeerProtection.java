@@ -2,6 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.peertls.PeerTlsPolicy.Mode;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.common.datadir.TlsOnlyMarker;
 import dev.quoin.endpoint.tls.PeerCredentials;
@@ -221,7 +222,11 @@ final class PeerProtection implements StatusSource, AutoCloseable {
     }
 
     @Override
-    public synchronized List<String> problems() {
+    public synchronized List<Problem> problems() {
+        return weaknesses().stream().map(Problem.Code.PEER_PROTECTION::with).toList();
+    }
+
+    private List<String> weaknesses() {
         List<MemberUrl> plain = plainMembers;
         if (mode == Mode.PREFERRED && plain != null && !plain.isEmpty()) {
             return List.of("the peer port is still open to plain text, because these members are down or lack this"

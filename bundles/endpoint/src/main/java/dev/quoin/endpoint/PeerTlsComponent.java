@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peertls.PeerTlsPolicy;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import java.io.IOException;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class PeerTlsComponent implements PeerTlsPolicy, ClientTls, StatusS
     }
 
     @Override
-    public List<String> problems() {
+    public List<Problem> problems() {
         return protection().problems();
     }
 

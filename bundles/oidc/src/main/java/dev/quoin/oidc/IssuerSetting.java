@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import dev.quoin.api.authenticator.Authenticator;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import java.io.IOException;
 import java.util.List;
@@ -191,8 +192,9 @@ final class IssuerSetting implements StatusSource, AutoCloseable {
     }
 
     @Override
-    public List<String> problems() {
+    public List<Problem> problems() {
         return Stream.concat(Stream.of(error).filter(text -> !text.isEmpty()), failingIssuers().stream())
+                .map(Problem.Code.AUTHENTICATORS::with)
                 .toList();
     }
 

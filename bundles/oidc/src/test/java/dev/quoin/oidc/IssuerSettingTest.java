@@ -115,7 +115,7 @@ class IssuerSettingTest implements IssuerSetting.Listener {
             setting.update(good + bad);
             assertThat(used).isNotNull().isSameAs(first);
             assertThat(unready).isEmpty();
-            assertThat(setting.problems()).anyMatch(problem -> problem.contains("the previous value stays"));
+            assertThat(setting.problems()).anyMatch(problem -> problem.text().contains("the previous value stays"));
         }
         setting.update("");
         assertThat(used).isNull();

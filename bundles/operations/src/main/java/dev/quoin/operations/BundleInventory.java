@@ -1,5 +1,6 @@
 package dev.quoin.operations;
 
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -73,8 +74,8 @@ final class BundleInventory implements StatusSource {
     }
 
     @Override
-    public List<String> problems() {
-        return trial.failures();
+    public List<Problem> problems() {
+        return trial.failures().stream().map(Problem.Code.BUNDLES::with).toList();
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.server.FilterState;
-import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.operations.admin.ProviderList;
 import dev.quoin.operations.bundles.BundleStates;
@@ -37,7 +37,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
-final class BundleOperations implements Operations, StatusProblems, ProviderList {
+final class BundleOperations implements Operations, ProviderList {
     /** The objects that answer the queries and carry out the operations. */
     record Delegates(
             BundleContext context,
@@ -248,7 +248,7 @@ final class BundleOperations implements Operations, StatusProblems, ProviderList
     }
 
     @Override
-    public List<String> problems() {
+    public List<Problem> problems() {
         return Stream.concat(HostProblems.read(delegates.context).stream(), delegates.tracker.statusProblems().stream())
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.quoin.operations;
 
+import dev.quoin.api.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,17 +12,17 @@ import org.osgi.framework.ServiceReference;
 final class HostProblems {
     private HostProblems() {}
 
-    static List<String> read(BundleContext context) {
+    static List<Problem> read(BundleContext context) {
         ServiceReference<?>[] references;
         try {
             references = context.getServiceReferences(Supplier.class.getName(), "(quoin.role=host-problems)");
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
-        List<String> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (ServiceReference<?> reference : references == null ? new ServiceReference<?>[0] : references) {
             if (context.getService(reference) instanceof Supplier<?> source && source.get() instanceof List<?> lines) {
-                lines.forEach(line -> problems.add(String.valueOf(line)));
+                lines.forEach(line -> problems.add(Problem.Code.HOST.with(String.valueOf(line))));
             }
             context.ungetService(reference);
         }

@@ -10,7 +10,8 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.settings.SettingsCheck;
-import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.MemberProblems;
+import dev.quoin.api.status.Problem;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -30,7 +31,7 @@ final class MemberTracker {
     private volatile @Nullable Member member;
     private volatile @Nullable Backends backends;
     private volatile @Nullable SettingsCheck settings;
-    private volatile @Nullable StatusProblems statusProblems;
+    private volatile @Nullable MemberProblems statusProblems;
 
     void bind(Member arrived) {
         member = arrived;
@@ -62,18 +63,18 @@ final class MemberTracker {
         }
     }
 
-    void bind(StatusProblems arrived) {
+    void bind(MemberProblems arrived) {
         statusProblems = arrived;
     }
 
-    void unbind(StatusProblems gone) {
+    void unbind(MemberProblems gone) {
         if (statusProblems == gone) {
             statusProblems = null;
         }
     }
 
-    List<String> statusProblems() {
-        StatusProblems present = statusProblems;
+    List<Problem> statusProblems() {
+        MemberProblems present = statusProblems;
         return present == null ? List.of() : present.problems();
     }
 

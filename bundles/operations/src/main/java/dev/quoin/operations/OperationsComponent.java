@@ -8,7 +8,7 @@ import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
-import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.MemberProblems;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
@@ -133,11 +133,11 @@ public final class OperationsComponent {
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindProblems(StatusProblems problems) {
+    void bindProblems(MemberProblems problems) {
         tracker.bind(problems);
     }
 
-    void unbindProblems(StatusProblems problems) {
+    void unbindProblems(MemberProblems problems) {
         tracker.unbind(problems);
     }
 }

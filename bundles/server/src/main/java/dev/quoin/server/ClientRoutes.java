@@ -8,6 +8,8 @@ import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.server.http.DebugVarsHandler;
 import dev.quoin.server.http.Health;
@@ -47,7 +49,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=metrics",
             HttpHandler.LISTENERS + "=peer"
         })
-public final class ClientRoutes implements HttpHandler, Supplier<CompletableFuture<String>>, Callable<List<String>> {
+public final class ClientRoutes
+        implements HttpHandler, Supplier<CompletableFuture<List<Map.Entry<String, String>>>>, Callable<List<String>> {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final HealthHandler health;
@@ -71,7 +74,7 @@ public final class ClientRoutes implements HttpHandler, Supplier<CompletableFutu
     @Activate
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
-        health = new HealthHandler(source, this::waitingFor, meters);
+        health = new HealthHandler(source, () -> waitingFor().map(Problem::text).orElse(""), meters);
         ready = new ProbeHandler(
                 source,
                 this::waitingFor,
@@ -130,17 +133,21 @@ public final class ClientRoutes implements HttpHandler, Supplier<CompletableFutu
         }
     }
 
-    /** Returns the errors of {@code /readyz} to the application that embeds the member, which shares only the JDK's types with it. */
+    /** Returns the code and the text of each problem of {@code /readyz} to the application that embeds the member, which shares only the JDK's types with it. */
     @Override
-    public CompletableFuture<String> get() {
-        return ready.readiness();
+    public CompletableFuture<List<Map.Entry<String, String>>> get() {
+        return ready.readiness()
+                .thenApply(problems -> problems.stream()
+                        .map(problem -> Map.entry(problem.code().id(), problem.text()))
+                        .toList());
     }
 
     /** Returns the warnings about the cluster's voters to the same application. */
     @Override
     public List<String> call() {
         return status().map(MemberStatus::running)
-                .map(server -> new MemberHealth(server).voterWarnings())
+                .map(server -> new MemberHealth(server)
+                        .voterWarnings().stream().map(Problem::text).toList())
                 .orElse(List.of());
     }
 
@@ -174,9 +181,11 @@ public final class ClientRoutes implements HttpHandler, Supplier<CompletableFutu
         return present == null ? "" : present.gateReason();
     }
 
-    private String waitingFor() {
-        String step = status().map(MemberStatus::waitingFor).orElse("");
-        return step.isEmpty() && !gateReason().isEmpty() ? "waiting for the deployment" : step;
+    private Optional<Problem> waitingFor() {
+        Optional<Problem> step = status().flatMap(MemberStatus::step);
+        return step.isEmpty() && !gateReason().isEmpty()
+                ? Optional.of(Code.DEPLOYMENT.with("waiting for the deployment"))
+                : step;
     }
 
     /** Why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */

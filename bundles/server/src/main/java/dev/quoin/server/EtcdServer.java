@@ -5,6 +5,8 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
@@ -37,6 +39,7 @@ import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,19 +221,22 @@ final class EtcdServer implements AutoCloseable {
         return closed;
     }
 
-    /** What the member waits for; the empty string once it is ready. */
-    String waitingFor() {
+    /** What the member waits for; empty once it is ready. */
+    Optional<Problem> waitingFor() {
         if (answers()) {
-            return "";
+            return Optional.empty();
         } else if (events.ready()) {
-            return "asking the listed members that its cluster lacks";
+            return Optional.of(Code.STARTING.with("asking the listed members that its cluster lacks"));
         }
         long applied = state.applied().get();
         long committed = loop().committed();
         if (applied < committed) {
-            return "applying the log, at entry " + applied + " of " + committed;
+            return Optional.of(Code.STARTING.with("applying the log, at entry " + applied + " of " + committed));
         }
-        return loop().leader() == 0 ? Member.WAITING_FOR_LEADER : "catching up with the leader";
+        return Optional.of(
+                loop().leader() == 0
+                        ? Code.NO_LEADER.with(Member.WAITING_FOR_LEADER)
+                        : Code.STARTING.with("catching up with the leader"));
     }
 
     Versions versions() {

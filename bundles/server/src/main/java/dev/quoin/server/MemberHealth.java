@@ -3,9 +3,10 @@ package dev.quoin.server;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
-import dev.quoin.server.admission.AutomaticMembership;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.http.Health;
 import dev.quoin.server.membership.QuorumMargin;
@@ -60,10 +61,13 @@ record MemberHealth(EtcdServer member) implements Health {
     }
 
     @Override
-    public Optional<String> membershipProblem() {
-        return Optional.of(member.services().automatic())
-                .filter(membership -> membership.isActive() || apart())
-                .map(AutomaticMembership::problem);
+    public boolean checksMembership() {
+        return member.services().automatic().isActive() || apart();
+    }
+
+    @Override
+    public Optional<Problem> membershipProblem() {
+        return member.services().automatic().problem();
     }
 
     @Override
@@ -82,9 +86,9 @@ record MemberHealth(EtcdServer member) implements Health {
     }
 
     /** Returns the warnings about the cluster's voters, for the status and for an application that embeds the member. */
-    List<String> voterWarnings() {
-        return Stream.of(quorumWarning(), membershipWarning())
-                .filter(warning -> !warning.isEmpty())
+    List<Problem> voterWarnings() {
+        return Stream.of(Code.QUORUM.with(quorumWarning()), Code.MEMBERSHIP.with(membershipWarning()))
+                .filter(warning -> !warning.text().isEmpty())
                 .toList();
     }
 

@@ -2,6 +2,8 @@ package dev.quoin.server;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.config.MemberOptions;
@@ -20,7 +22,7 @@ final class MemberStatus implements RequestSource {
     private volatile @Nullable EtcdServer served;
 
     private volatile ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
-    private volatile String step = "starting";
+    private volatile Optional<Problem> step = Optional.of(Code.STARTING.with("starting"));
     private volatile @Nullable ClusterSearch search;
     private volatile EtcdRelease release;
 
@@ -59,6 +61,11 @@ final class MemberStatus implements RequestSource {
 
     @Override
     public String waitingFor() {
+        return step().map(Problem::text).orElse("");
+    }
+
+    /** What a starting member waits for. */
+    Optional<Problem> step() {
         EtcdServer server = running;
         return server == null ? step : server.waitingFor();
     }
@@ -87,15 +94,15 @@ final class MemberStatus implements RequestSource {
             boolean replays = !server.ready() && cluster != null && !cluster.isEmpty();
             return Optional.of(replays ? new Versions(now.server(), requireNonNull(cluster), now.storage()) : now);
         }
-        if (cluster == null && !step.isEmpty()) {
+        if (cluster == null && step.isPresent()) {
             return Optional.empty();
         }
         return Optional.of(new Versions(release.version().toString(), cluster == null ? "" : cluster, ""));
     }
 
-    /** @param next what the next run waits for; the empty string if none follows */
-    void step(String next) {
-        step = next;
+    /** @param next what the next run waits for; null if none follows */
+    void step(@Nullable Problem next) {
+        step = Optional.ofNullable(next);
     }
 
     /** @param cluster the cluster's version, or the empty string if there is none yet */

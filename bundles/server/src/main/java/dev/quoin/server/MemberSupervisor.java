@@ -2,6 +2,8 @@ package dev.quoin.server;
 
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.admission.ClusterSearch;
 import dev.quoin.server.admission.ObsoleteData;
@@ -11,7 +13,6 @@ import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.http.ProbeHandler;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.providers.ProviderRun;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.ServiceFactory;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class MemberSupervisor {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberSupervisor.class);
+    private static final String SEARCHING = "looking for its cluster";
     private static final long POLL_MILLIS = 50;
 
     /** In a container a failed start is retried: another setting or bundle may have removed its cause. */
@@ -126,7 +129,7 @@ final class MemberSupervisor {
     void close(NextMember next, long startMillisMax) {
         synchronized (this) {
             state = State.CLOSED;
-            status.step("");
+            status.step(null);
             executor.shutdown();
         }
         try {
@@ -142,7 +145,7 @@ final class MemberSupervisor {
     private synchronized void restart() {
         if (state != State.CLOSED && state != State.QUEUED) {
             state = State.QUEUED;
-            status.step("restarting");
+            status.step(Code.STARTING.with("restarting"));
             submit(this::stopAndOpen, 0);
         }
     }
@@ -263,6 +266,10 @@ final class MemberSupervisor {
         }
 
         void step(String waitingFor) {
+            step(Code.STARTING.with(waitingFor));
+        }
+
+        private void step(Problem waitingFor) {
             synchronized (MemberSupervisor.this) {
                 if (is(State.STARTING)) {
                     status.step(waitingFor);
@@ -288,8 +295,9 @@ final class MemberSupervisor {
                 return null;
             }
             status.identified(status.release(), "");
-            step(ProbeHandler.SEARCHING + ": " + search.waitingFor());
-            return search.await(() -> !is(State.STARTING), reason -> step(ProbeHandler.SEARCHING + ": " + reason));
+            Consumer<String> progress = reason -> step(Code.SEARCHING.with(SEARCHING + ": " + reason));
+            progress.accept(search.waitingFor());
+            return search.await(() -> !is(State.STARTING), progress);
         }
 
         EtcdServer open() throws IOException, BootException {
@@ -301,7 +309,10 @@ final class MemberSupervisor {
             if (!dependencies.logs().exists(startOptions.directory().wal())) {
                 boolean searches =
                         found != null || dependencies.discovery().joinSettings().isSet();
-                step(searches ? ProbeHandler.SEARCHING : "bootstrapping the cluster, or joining it");
+                step(
+                        searches
+                                ? Code.JOINING.with(SEARCHING)
+                                : Code.BOOTSTRAPPING.with("bootstrapping the cluster, or joining it"));
                 status.identified(status.release(), "");
             }
             KeptIndex kept = new KeptIndex(dependencies.keyValues(), startOptions.directory(), dependencies.disk());
@@ -461,7 +472,7 @@ final class MemberSupervisor {
                 boolean active = is(State.STARTING) || is(State.RUNNING);
                 if (active) {
                     state = State.FAILED;
-                    status.step("");
+                    status.step(null);
                     status.stopping();
                 }
                 return active;

@@ -6,7 +6,8 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.MemberProblems;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.http.Responses;
@@ -35,7 +36,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=client",
             HttpHandler.LISTENERS + "=peer"
         })
-public final class StatusComponent implements HttpHandler, StatusProblems {
+public final class StatusComponent implements HttpHandler, MemberProblems {
     private final RelayedMeters meters = new RelayedMeters();
     private final StatusMonitor monitor = new StatusMonitor(
             () -> running()
@@ -79,8 +80,8 @@ public final class StatusComponent implements HttpHandler, StatusProblems {
     }
 
     @Override
-    public List<String> problems() {
-        List<String> voters = running()
+    public List<Problem> problems() {
+        List<Problem> voters = running()
                 .map(MemberHealth::new)
                 .map(MemberHealth::voterWarnings)
                 .orElse(List.of());
@@ -110,7 +111,10 @@ public final class StatusComponent implements HttpHandler, StatusProblems {
                     responder,
                     503,
                     Map.of(),
-                    server == null ? EtcdError.STOPPED.text() : "the member is starting: " + server.waitingFor());
+                    server == null
+                            ? EtcdError.STOPPED.text()
+                            : "the member is starting: "
+                                    + server.waitingFor().map(Problem::text).orElse(""));
         } else if (!Responses.refusedMethod(request, responder)) {
             StatusPages pages = new StatusPages(monitor, server.services().localMember());
             AuthCalls auth = server.services().auth().service();

@@ -92,7 +92,7 @@ final class ScopeTest {
     @Test
     void aStoppingMemberRefusesAWatchAsRetriableAndKeepsItsHeader() throws Exception {
         long revision = serve().putAndWait("k", "v");
-        status.step("");
+        status.step(null);
         status.stopping();
         FutureReply<WatchCreateRequest> watch = new FutureReply<>();
         new ScopedWatches(scope).authorize(Caller.ANONYMOUS, WatchCreateRequest.getDefaultInstance(), watch);

@@ -23,6 +23,7 @@ import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.auth.BucketAuthStores;
@@ -161,7 +162,7 @@ public final class OpenedMember {
 
     /** Returns why the readiness check {@code membership} fails, or the empty string. */
     public String membershipProblem() {
-        return member.services().automatic().problem();
+        return member.services().automatic().problem().map(Problem::text).orElse("");
     }
 
     public String membershipWarning() {

@@ -2,6 +2,7 @@ package dev.quoin.api.operations;
 
 import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.server.FilterState;
+import dev.quoin.api.status.Problem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ public interface Operations {
     default Operation uninstall(String bundle) throws OperationException {
         throw new OperationException("this provider cannot uninstall bundles", "");
     }
+
+    /** Returns the problems of the member's container, and those that its comparison with the cluster has found. */
+    List<Problem> problems();
 
     /** Returns one line for each bad or unknown key in the configurations. */
     default List<String> settingsProblems() {

@@ -31,8 +31,8 @@ public interface StatusSource {
         return Map.of();
     }
 
-    /** Returns a sentence for each thing that an operator should correct. A problem does not affect readiness. */
-    default List<String> problems() {
+    /** Returns each thing that an operator should correct. A problem does not affect readiness. */
+    default List<Problem> problems() {
         return List.of();
     }
 

@@ -5,7 +5,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.operations.Step;
-import dev.quoin.api.status.StatusProblems;
+import dev.quoin.api.status.Problem;
 import dev.quoin.rpc.admin.BundleRequest;
 import dev.quoin.rpc.admin.CancelRequest;
 import dev.quoin.rpc.admin.CancelResponse;
@@ -157,7 +157,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listClusterProblems(
             ListClusterProblemsRequest request, StreamObserver<ListClusterProblemsResponse> observer) {
-        List<String> problems = operations instanceof StatusProblems status ? status.problems() : List.of();
+        List<String> problems =
+                operations.problems().stream().map(Problem::text).toList();
         answer(
                 observer,
                 ListClusterProblemsResponse.newBuilder()

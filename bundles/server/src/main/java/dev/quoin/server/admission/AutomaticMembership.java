@@ -4,6 +4,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.api.status.Problem;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
@@ -154,7 +155,7 @@ public final class AutomaticMembership {
     /** Returns why the member serves no client although it may have a leader, or the empty string. Any thread. */
     public String apart() {
         Rounds.Status status = rounds.status();
-        return status.apart() ? status.problem() : "";
+        return status.apart() ? status.problem().text() : "";
     }
 
     /** Keeps the member from serving, because its log has shown another history. Any thread. */
@@ -192,9 +193,10 @@ public final class AutomaticMembership {
         return own.mode() != Mode.FLAGS;
     }
 
-    /** Returns why the member has not taken the place that the lists give it, or the empty string. Any thread. */
-    public String problem() {
-        return rounds.status().problem();
+    /** Returns why the member has not taken the place that the lists give it. Any thread. */
+    public Optional<Problem> problem() {
+        return Optional.of(rounds.status().problem())
+                .filter(problem -> !problem.text().isEmpty());
     }
 
     /** Returns whether the member has taken its place, and needs no further call to have joined. Any thread. */

@@ -2,6 +2,8 @@ package dev.quoin.server.admission;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
@@ -37,8 +39,12 @@ final class Rounds {
     private final Actions actions;
     private final WaitLog log;
 
-    private volatile Status status =
-            new Status(false, false, false, Obstacle.NOT_CAUGHT_UP.with().problem(), "");
+    private volatile Status status = new Status(
+            false,
+            false,
+            false,
+            Code.MEMBERSHIP.with(Obstacle.NOT_CAUGHT_UP.with().problem()),
+            "");
     private CompletableFuture<?> round = completedFuture(null);
     private long roundNanos;
     private Class<?> lastStep = Step.class;
@@ -47,8 +53,8 @@ final class Rounds {
     private volatile boolean cutOff;
     private Step imposed = new Step.Serve();
 
-    /** {@code decided} says that the member has caught up and has been judged since, and {@code problem} why it is not ready. */
-    record Status(boolean decided, boolean serves, boolean apart, String problem, String warning) {}
+    /** {@code decided} says that the member has caught up and has been judged since, and the text of {@code problem} why it is not ready. */
+    record Status(boolean decided, boolean serves, boolean apart, Problem problem, String warning) {}
 
     Rounds(MemberContext member, RequestPipeline pipeline, OwnState own, Actions actions) {
         this.member = member;
@@ -63,7 +69,7 @@ final class Rounds {
     }
 
     void tick() {
-        pipeline.timer().after(status.problem().isEmpty() && !cutOff ? ROUND_MILLIS : TICK_MILLIS, this::tick);
+        pipeline.timer().after(status.problem().text().isEmpty() && !cutOff ? ROUND_MILLIS : TICK_MILLIS, this::tick);
         check();
     }
 
@@ -87,7 +93,7 @@ final class Rounds {
         View view = own.view(Set.of());
         Step step = Planner.next(view);
         enforce(step, Advice.warning(view));
-        log.waitingFor(status.problem());
+        log.waitingFor(status.problem().text());
         long now = member.clock().nanos();
         cutOff = view.mode() == Mode.LIST
                 && view.own().self().learner()
@@ -162,6 +168,13 @@ final class Rounds {
         return good == own.members().size() && good == own.listed().size();
     }
 
+    private static Code code(Step step) {
+        boolean asksForVote = step instanceof Step.AskToJoin
+                || step instanceof Step.AskAsClient
+                || (step instanceof Step.Wait wait && wait.obstacle() == Obstacle.VOTERS_ABSENT);
+        return asksForVote ? Code.UNPROMOTED : Code.MEMBERSHIP;
+    }
+
     /** Lets the member serve and admit as far as a step allows. */
     private void enforce(Step planned, String warning) {
         Step step = imposed instanceof Step.Serve ? planned : imposed;
@@ -176,7 +189,12 @@ final class Rounds {
         boolean hasFailed = step.getClass() == lastStep && !step.problem().isEmpty() && !lastFailure.isEmpty();
         String problem = hasFailed ? step.problem() + ": " + lastFailure : step.problem();
         Status before = status;
-        status = new Status(before.decided() || (caughtUp && !asks), serves, apart, problem, serves ? warning : "");
+        status = new Status(
+                before.decided() || (caughtUp && !asks),
+                serves,
+                apart,
+                code(step).with(problem),
+                serves ? warning : "");
         pipeline.guard().suspend(apart || asks);
         own.set(Fact.ADMITS, own.mode() == Mode.LIST && (serves || grows));
         own.set(Fact.HAS_SERVED, own.has(Fact.HAS_SERVED) || serves);

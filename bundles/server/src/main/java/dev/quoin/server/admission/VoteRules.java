@@ -17,7 +17,6 @@ import java.util.Optional;
 
 /** The part of the {@link Planner} that gives and takes votes. Each step follows from the current members and lists, so a crash loses nothing. */
 final class VoteRules {
-    /** The Spring Boot starter knows a learner that the voters may not reach by these words. */
     static final String UNPROMOTED = "it is a learner, and waits for its promotion";
 
     private static final int LEARNERS_MAX = 31;

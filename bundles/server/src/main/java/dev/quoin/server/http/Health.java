@@ -1,6 +1,7 @@
 package dev.quoin.server.http;
 
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.status.Problem;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,8 +18,11 @@ public interface Health {
 
     boolean learner();
 
-    /** For a member that is apart, or has {@code --members} or {@code --join}: why the cluster cannot count on its vote, or the empty string. */
-    Optional<String> membershipProblem();
+    /** Whether the member is apart, or has {@code --members} or {@code --join}. */
+    boolean checksMembership();
+
+    /** Why the cluster cannot count on the vote of a member that {@link #checksMembership}. */
+    Optional<Problem> membershipProblem();
 
     /** Names the voters that {@code --members} does not list, and the listed members with other data; else the empty string. */
     String membershipWarning();

@@ -5,6 +5,9 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +26,6 @@ import java.util.stream.Stream;
  */
 public final class ProbeHandler {
 
-    /** The beginning of the step in which a member without data waits for the others. */
-    public static final String SEARCHING = "looking for its cluster";
-
     private static final String MEMBERSHIP = "membership";
     private static final String BUNDLES = "bundles";
     private static final String FILTERS = "request_filters";
@@ -41,7 +41,7 @@ public final class ProbeHandler {
     private static final String STOPPED = "etcdserver: server stopped";
 
     private final Supplier<Optional<Health>> health;
-    private final Supplier<String> waitingFor;
+    private final Supplier<Optional<Problem>> waitingFor;
     private final Supplier<String> absence;
     private final Supplier<List<String>> settings;
     private final Supplier<List<FilterState>> filters;
@@ -50,14 +50,14 @@ public final class ProbeHandler {
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
     /**
-     * @param waitingFor what a starting member waits for, or the empty string
+     * @param waitingFor what a starting member waits for
      * @param absence which bundles the member or its clients lack, or the empty string
      * @param settings the bad or unknown keys of the configurations
      * @param gate why requests wait for the deployment and its filters, or the empty string
      */
     public ProbeHandler(
             Supplier<Optional<Health>> health,
-            Supplier<String> waitingFor,
+            Supplier<Optional<Problem>> waitingFor,
             Supplier<String> absence,
             Supplier<List<String>> settings,
             Supplier<List<FilterState>> filters,
@@ -173,11 +173,11 @@ public final class ProbeHandler {
                 .increment();
     }
 
-    /** Runs the checks of {@code /readyz}, and returns their errors, or the empty string. */
-    public CompletableFuture<String> readiness() {
+    /** Runs the checks of {@code /readyz}, and returns their problems. */
+    public CompletableFuture<List<Problem>> readiness() {
         Optional<Health> present = health.get();
         List<String> checks = ready(present);
-        CompletableFuture<String> result = new CompletableFuture<>();
+        CompletableFuture<List<Problem>> result = new CompletableFuture<>();
         run(
                 present,
                 checks,
@@ -186,7 +186,7 @@ public final class ProbeHandler {
                         .filter(errors::containsKey)
                         .map(errors::get)
                         .distinct()
-                        .collect(Collectors.joining("; "))));
+                        .toList()));
         return result;
     }
 
@@ -194,29 +194,31 @@ public final class ProbeHandler {
         List<String> checks = new ArrayList<>(
                 List.of(BUNDLES, FILTERS, CORRUPTION, LOG_DISK, REPLICAS, STORED, TASKS, SERIALIZABLE, LINEARIZABLE));
         present.filter(Health::givesReason).ifPresent(member -> checks.add(NON_LEARNER));
-        present.flatMap(Health::membershipProblem).ifPresent(problem -> checks.add(MEMBERSHIP));
+        present.filter(Health::checksMembership).ifPresent(member -> checks.add(MEMBERSHIP));
         return checks;
     }
 
     /** Runs the checks, and gives the listener the error of each that failed, by name. */
     private void run(
-            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> listener) {
-        Map<String, String> errors = new HashMap<>();
+            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, Problem>> listener) {
+        Map<String, Problem> errors = new HashMap<>();
         String lacking = absence.get();
         if (!lacking.isEmpty()) {
-            errors.put(BUNDLES, lacking);
+            errors.put(BUNDLES, Code.BUNDLES.with(lacking));
         }
         String unfiltered = Stream.of(gate.get(), filterProblems(true))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
         if (!unfiltered.isEmpty()) {
-            errors.put(FILTERS, unfiltered);
+            errors.put(FILTERS, Code.FILTERS.with(unfiltered));
         }
-        String step = waitingFor.get();
+        Optional<Problem> step = waitingFor.get();
         // A member is live while it waits for the others, with or without data: restarting it would not help.
-        if (liveness ? present.isEmpty() && !step.startsWith(SEARCHING) : present.isEmpty() || !step.isEmpty()) {
-            String stopped = lacking.isEmpty() ? STOPPED : STOPPED + ": " + lacking;
-            String reason = step.isEmpty() ? stopped : "the member is starting: " + step;
+        boolean searches = step.filter(now -> now.code() == Code.SEARCHING || now.code() == Code.JOINING)
+                .isPresent();
+        if (liveness ? present.isEmpty() && !searches : present.isEmpty() || step.isPresent()) {
+            Problem reason = step.map(now -> now.code().with("the member is starting: " + now.text()))
+                    .orElse(Code.STOPPED.with(lacking.isEmpty() ? STOPPED : STOPPED + ": " + lacking));
             errors.put(SERIALIZABLE, reason);
             errors.put(LINEARIZABLE, reason);
         }
@@ -226,30 +228,28 @@ public final class ProbeHandler {
         }
         Health member = present.get();
         if ("CORRUPT".equals(member.alarm(List.of("NOSPACE")))) {
-            errors.put(CORRUPTION, "alarm CORRUPT activated");
+            errors.put(CORRUPTION, Code.ALARM.with("alarm CORRUPT activated"));
         }
         if (!member.missingEntries().isEmpty()) {
-            errors.put(LOG_DISK, member.missingEntries());
+            errors.put(LOG_DISK, Code.LOG_DISK.with(member.missingEntries()));
         }
         if (!member.fence().isEmpty()) {
-            errors.put(REPLICAS, "fenced: " + member.fence());
+            errors.put(REPLICAS, Code.FENCED.with("fenced: " + member.fence()));
         }
         if (!member.damage().isEmpty() && !member.fence().isEmpty()) {
-            errors.put(STORED, member.damage());
+            errors.put(STORED, Code.DAMAGE.with(member.damage()));
         }
         String tasks = member.failingTasks();
         if (!tasks.isEmpty()) {
-            errors.put(TASKS, tasks + "; see the member's log");
+            errors.put(TASKS, Code.BACKGROUND_TASKS.with(tasks + "; see the member's log"));
         }
         if (member.learner()) {
-            errors.put(NON_LEARNER, "not supported for learner");
+            errors.put(NON_LEARNER, Code.LEARNER.with("not supported for learner"));
         }
-        member.membershipProblem()
-                .filter(problem -> !problem.isEmpty())
-                .ifPresent(problem -> errors.put(MEMBERSHIP, problem));
+        member.membershipProblem().ifPresent(problem -> errors.put(MEMBERSHIP, problem));
         if (checks.contains(MEMBERSHIP) && errors.containsKey(MEMBERSHIP) && !member.hasLeader()) {
             // The answer is certain, and a probe would give up before the read does.
-            errors.putIfAbsent(LINEARIZABLE, EtcdError.NO_LEADER.text());
+            errors.putIfAbsent(LINEARIZABLE, Code.NO_LEADER.with(EtcdError.NO_LEADER.text()));
         }
         if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
             listener.accept(errors);
@@ -257,18 +257,29 @@ public final class ProbeHandler {
         }
         member.read(failure -> {
             if (failure != null) {
-                errors.put(LINEARIZABLE, failure.text());
+                errors.put(LINEARIZABLE, ofRead(failure));
             }
             listener.accept(errors);
         });
     }
 
+    /** In etcd's protocol, an error is identified by its text. */
+    private static Problem ofRead(MemberException failure) {
+        boolean unanswered = Stream.of(EtcdError.NO_LEADER, EtcdError.LEADER_CHANGED, EtcdError.TIMEOUT)
+                .anyMatch(error -> failure.text().startsWith(error.text()));
+        return new Problem(unanswered ? Code.NO_LEADER : Code.READ, failure.text());
+    }
+
     private static void respond(
-            List<String> checks, Map<String, String> errors, String warning, boolean verbose, HttpResponder responder) {
+            List<String> checks,
+            Map<String, Problem> errors,
+            String warning,
+            boolean verbose,
+            HttpResponder responder) {
         StringBuilder lines = new StringBuilder();
         boolean well = true;
         for (String check : checks) {
-            String error = errors.getOrDefault(check, "");
+            String error = errors.containsKey(check) ? errors.get(check).text() : "";
             well &= error.isEmpty();
             lines.append(error.isEmpty() ? "[+]" : "[-]")
                     .append(check)

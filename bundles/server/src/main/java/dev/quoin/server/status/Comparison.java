@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import java.util.ArrayList;
@@ -41,16 +43,16 @@ final class Comparison {
         return reports.getOrDefault(id, Report.EMPTY);
     }
 
-    /** Returns a sentence for each filter that is in force on another member, and that requests to this one do not meet. */
-    List<String> missingFilters(long id) {
-        return missing(id, Report.FILTERS, "request filter", "serves requests without it");
+    /** Returns a problem for each filter that is in force on another member, and that requests to this one do not meet. */
+    List<Problem> missingFilters(long id) {
+        return missing(id, Report.FILTERS, Code.FILTERS, "request filter", "serves requests without it");
     }
 
-    List<String> missingAuthenticators(long id) {
-        return missing(id, Report.AUTHENTICATORS, "authenticator", "does not accept its users");
+    List<Problem> missingAuthenticators(long id) {
+        return missing(id, Report.AUTHENTICATORS, Code.AUTHENTICATORS, "authenticator", "does not accept its users");
     }
 
-    private List<String> missing(long id, String section, String kind, String effect) {
+    private List<Problem> missing(long id, String section, Code code, String kind, String effect) {
         Map<String, String> own = report(id).sections().get(section);
         // During a rollout the members differ by design.
         if (own == null || report(id).section(Report.DEPLOYMENT).containsKey(Report.ROLLOUT)) {
@@ -69,6 +71,7 @@ final class Comparison {
                 .map(entry -> "lacks the " + kind + " " + entry.getKey() + " that runs on "
                         + String.join(", ", entry.getValue()) + ", and " + effect
                         + "; install and configure it on all members or on none")
+                .map(code::with)
                 .toList();
     }
 
@@ -77,7 +80,7 @@ final class Comparison {
         return one.equals(other) || one.startsWith(other + " (") || other.startsWith(one + " (");
     }
 
-    List<String> problems(long id) {
+    List<Problem> problems(long id) {
         return Stream.of(
                         missingFilters(id),
                         missingAuthenticators(id),
@@ -107,7 +110,7 @@ final class Comparison {
         json.addProperty("id", MemberIds.hex(member.id()));
         json.addProperty("name", name(member));
         json.addProperty("error", reports.containsKey(member.id()) ? "" : error);
-        json.add("problems", gson.toJsonTree(problems(member.id())));
+        Report.addProblems(json, problems(member.id()));
         json.add("notes", gson.toJsonTree(report(member.id()).notes()));
         return json;
     }

@@ -3,10 +3,13 @@ package dev.quoin.server.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.server.membership.MemberIds;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,10 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What one member runs. A report is cut to the limits that {@link StatusSource} states, wherever it comes from. */
-record Report(Map<String, Map<String, String>> sections, List<String> problems, List<String> notes) {
+record Report(Map<String, Map<String, String>> sections, List<Problem> problems, List<String> notes) {
     static final String MEMBER = "member";
     static final String BUNDLES = "bundles";
     static final String FILTERS = "filters";
@@ -39,7 +43,10 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
 
     Report {
         sections = cutSections(sections);
-        problems = problems.stream().limit(LINES_MAX).map(Report::cut).toList();
+        problems = problems.stream()
+                .limit(LINES_MAX)
+                .map(problem -> problem.code().with(cut(problem.text())))
+                .toList();
         notes = notes.stream().limit(LINES_MAX).map(Report::cut).toList();
     }
 
@@ -47,7 +54,7 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
         return new Report(sections, List.of(), List.of());
     }
 
-    static Report ofProblem(String problem) {
+    static Report ofProblem(Problem problem) {
         return new Report(Map.of(), List.of(problem), List.of());
     }
 
@@ -89,9 +96,23 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
     }
 
     String json(long memberId) {
-        return new Gson()
-                .toJson(Map.<String, Object>of(
-                        "id", MemberIds.hex(memberId), "sections", sections, "problems", problems, "notes", notes));
+        JsonObject json = new Gson()
+                .toJsonTree(Map.<String, Object>of("id", MemberIds.hex(memberId), "sections", sections, "notes", notes))
+                .getAsJsonObject();
+        addProblems(json, problems);
+        return json.toString();
+    }
+
+    /** Adds the array {@code problems} with the texts, and the array {@code codes} with their codes in the same order. */
+    static void addProblems(JsonObject json, List<Problem> problems) {
+        JsonArray texts = new JsonArray();
+        JsonArray codes = new JsonArray();
+        for (Problem problem : problems) {
+            texts.add(problem.text());
+            codes.add(problem.code().id());
+        }
+        json.add("problems", texts);
+        json.add("codes", codes);
     }
 
     /** Returns empty if the body is not a report, or is that of another member. Unknown fields are ignored. */
@@ -112,10 +133,20 @@ record Report(Map<String, Map<String, String>> sections, List<String> problems, 
                         section.getValue().getAsJsonObject().entrySet().stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, entry -> text(entry.getValue()))));
             }
-            return Optional.of(new Report(sections, texts(json.get("problems")), texts(json.get("notes"))));
+            return Optional.of(new Report(sections, problems(json), texts(json.get("notes"))));
         } catch (JsonParseException | IllegalStateException e) {
             return Optional.empty();
         }
+    }
+
+    /** A report of 1.5.0 has no codes. */
+    private static List<Problem> problems(JsonObject json) {
+        List<String> texts = texts(json.get("problems"));
+        List<String> codes = json.has("codes") ? texts(json.get("codes")) : List.of();
+        return IntStream.range(0, texts.size())
+                .limit(LINES_MAX)
+                .mapToObj(i -> (i < codes.size() ? Code.of(codes.get(i)) : Code.OTHER).with(texts.get(i)))
+                .toList();
     }
 
     private static List<String> texts(JsonElement array) {

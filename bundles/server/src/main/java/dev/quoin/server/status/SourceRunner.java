@@ -1,5 +1,6 @@
 package dev.quoin.server.status;
 
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
@@ -69,7 +70,8 @@ final class SourceRunner implements AutoCloseable {
     }
 
     private Report problem(String what) {
-        return Report.ofProblem("the status source " + source.getClass().getName() + " " + what);
+        return Report.ofProblem(Problem.Code.STATUS_SOURCE.with(
+                "the status source " + source.getClass().getName() + " " + what));
     }
 
     @Override

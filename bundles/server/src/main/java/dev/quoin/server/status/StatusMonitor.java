@@ -1,6 +1,7 @@
 package dev.quoin.server.status;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.ClusterMember;
@@ -60,7 +61,7 @@ public final class StatusMonitor implements AutoCloseable {
     // Used only by the timer's thread.
     private long untilPollMillis = POLL_MILLIS;
     private boolean wasServing;
-    private List<String> logged = List.of();
+    private List<Problem> logged = List.of();
 
     /** @param serving supplies the member once it has caught up with its cluster */
     public StatusMonitor(Supplier<Optional<LocalMember>> serving, MemberExecutors executors, Meters meters) {
@@ -100,14 +101,14 @@ public final class StatusMonitor implements AutoCloseable {
     }
 
     /** Returns what this member lacks of the other members' last reports, and the last problems of its sources. */
-    public List<String> problems() {
+    public List<Problem> problems() {
         return Stream.concat(
                         current(Comparison::problems).stream(),
                         sources.values().stream().flatMap(source -> source.last().problems().stream()))
                 .toList();
     }
 
-    private List<String> current(BiFunction<Comparison, Long, List<String>> question) {
+    private List<Problem> current(BiFunction<Comparison, Long, List<Problem>> question) {
         LocalMember member = peers.isEmpty() ? null : serving.get().orElse(null);
         if (member == null) {
             return List.of();
@@ -173,11 +174,11 @@ public final class StatusMonitor implements AutoCloseable {
         if (serving.get().isEmpty()) {
             return;
         }
-        List<String> problems = problems();
-        for (String problem : problems) {
+        List<Problem> problems = problems();
+        for (Problem problem : problems) {
             if (!logged.contains(problem)) {
                 LOG.atWarn()
-                        .addKeyValue("problem", problem)
+                        .addKeyValue("problem", problem.text())
                         .log("this member needs attention; see quoin cluster status");
             }
         }

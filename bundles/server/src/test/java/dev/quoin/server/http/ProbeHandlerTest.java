@@ -9,6 +9,8 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.status.Problem;
+import dev.quoin.api.status.Problem.Code;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -26,7 +28,7 @@ class ProbeHandlerTest {
 
     private final FakeHealth member = new FakeHealth();
     private Optional<Health> present = Optional.of(member);
-    private String step = "";
+    private Optional<Problem> step = Optional.empty();
     private String absence = "";
     private List<String> settings = List.of();
     private String gate = "";
@@ -44,11 +46,22 @@ class ProbeHandlerTest {
     void aMemberThatLooksAfterItsMembershipIsReadyOnlyWhileItsVoteCounts() {
         member.membership = Optional.of("it has moved");
         assertThat(ask("/readyz")).startsWith("503 ").contains("[-]membership failed: it has moved\n");
-        assertThat(page.readiness()).isCompletedWithValue("it has moved");
+        assertThat(page.readiness()).isCompletedWithValue(List.of(Code.MEMBERSHIP.with("it has moved")));
         assertThat(ask("/livez")).isEqualTo("200 ok\n");
 
         member.membership = Optional.of("");
-        assertThat(page.readiness()).isCompletedWithValue("");
+        assertThat(page.readiness()).isCompletedWithValue(List.of());
+    }
+
+    @Test
+    void theCodeOfAStepDecidesWhetherAMemberWithoutDataIsLive() {
+        present = Optional.empty();
+        step = Optional.of(Code.SEARCHING.with("any words"));
+        assertThat(ask("/livez")).isEqualTo("200 ok\n");
+        assertThat(page.readiness())
+                .isCompletedWithValue(List.of(Code.SEARCHING.with("the member is starting: any words")));
+        step = Optional.of(Code.STARTING.with("looking for its cluster"));
+        assertThat(ask("/livez")).startsWith("503 ");
     }
 
     @Test
@@ -63,7 +76,7 @@ class ProbeHandlerTest {
         member.quorum = "2 of 3";
         assertThat(ask("/readyz")).isEqualTo("200 ok\n");
         assertThat(ask("/livez?verbose")).startsWith("200 ").doesNotContain("quorum");
-        assertThat(page.readiness()).isCompletedWithValue("");
+        assertThat(page.readiness()).isCompletedWithValue(List.of());
         assertThat(ask("/readyz?verbose")).startsWith("200 ").endsWith("[!]quorum warning: 2 of 3\nok\n");
     }
 
@@ -229,7 +242,7 @@ class ProbeHandlerTest {
 
     @Test
     void aStartingMemberIsLiveAndSaysWhatItWaitsFor() {
-        step = "waiting for a leader";
+        step = Optional.of(Code.NO_LEADER.with("waiting for a leader"));
         assertThat(ask("/livez")).isEqualTo("200 ok\n");
         assertThat(ask("/readyz?exclude=linearizable_read"))
                 .startsWith("503 ")
@@ -320,8 +333,13 @@ class ProbeHandlerTest {
         }
 
         @Override
-        public Optional<String> membershipProblem() {
-            return membership;
+        public boolean checksMembership() {
+            return membership.isPresent();
+        }
+
+        @Override
+        public Optional<Problem> membershipProblem() {
+            return membership.filter(text -> !text.isEmpty()).map(Code.MEMBERSHIP::with);
         }
 
         @Override

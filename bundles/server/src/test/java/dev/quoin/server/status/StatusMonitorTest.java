@@ -7,6 +7,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.FilterState;
+import dev.quoin.api.status.Problem.Code;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.itests.support.Fuzz;
@@ -66,6 +67,17 @@ class StatusMonitorTest {
 
         filters.add(new FilterState("example", "", true, FilterState.Condition.MISSING, "", 0, 0, 0));
         assertThat(monitor.problems()).isEmpty();
+    }
+
+    @Test
+    void aProblemWithoutAKnownCodeKeepsItsText() {
+        String start = "{'id':'2','sections':{},'notes':[],'problems':['a','b']";
+        for (String end : List.of("}", ",'codes':['of_a_later_release']}")) {
+            assertThat(Report.parse((start + end).replace('\'', '"').getBytes(UTF_8), 2)
+                            .orElseThrow()
+                            .problems())
+                    .containsExactly(Code.OTHER.with("a"), Code.OTHER.with("b"));
+        }
     }
 
     @Test
@@ -257,7 +269,7 @@ class StatusMonitorTest {
 
     @Seeded
     void aDamagedReportIsReadOrIgnored(long seed) {
-        Report report = self.report().with(Report.ofProblem("é"));
+        Report report = self.report().with(Report.ofProblem(Code.CERTIFICATE.with("é")));
         byte[] valid = report.json(1).getBytes(UTF_8);
         assertThat(Report.parse(valid, 1)).contains(report);
         assertThat(Report.parse(valid, 2)).isEmpty();

@@ -81,6 +81,16 @@ public final class EmbeddedMember implements AutoCloseable {
     }
 
     /**
+     * Runs the checks of {@link #checkReadiness}, and returns a future of the text of each problem by its code. A program decides by the
+     * codes, such as {@code no_leader}, which the manual's page on embedding lists. A later release may add codes, and may change texts.
+     *
+     * @since 2.0
+     */
+    public CompletableFuture<Map<String, String>> readinessProblems() {
+        return lifecycle.readinessProblems();
+    }
+
+    /**
      * Returns what is wrong with the cluster's voters although the member may be ready: that the cluster cannot lose another one, or that
      * they differ from {@link MemberBuilder#members}. The list is empty while the member does not run. This method does not block.
      *

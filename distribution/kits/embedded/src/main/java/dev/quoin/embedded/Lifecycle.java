@@ -6,7 +6,9 @@ import dev.quoin.embedded.runtime.Launched;
 import dev.quoin.embedded.runtime.OwnThread;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -69,30 +71,46 @@ final class Lifecycle {
     }
 
     CompletableFuture<Optional<String>> checkReadiness() {
-        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
-        spawn(
-                "quoin-readiness",
-                () -> result.complete(Optional.of(readinessErrors()).filter(errors -> !errors.isEmpty())));
+        return readinessProblems()
+                .thenApply(problems -> problems.values().stream().reduce(Lifecycle::join));
+    }
+
+    CompletableFuture<Map<String, String>> readinessProblems() {
+        CompletableFuture<Map<String, String>> result = new CompletableFuture<>();
+        spawn("quoin-readiness", () -> result.complete(runChecks()));
         return result;
     }
 
-    private String readinessErrors() {
+    private Map<String, String> runChecks() {
         Launched member = running;
         if (ending.isDone()) {
-            return ending.join()
-                    .map(cause -> "the member has stopped: " + cause.getMessage())
-                    .orElse("the member is closed");
+            return Map.of(
+                    "stopped",
+                    ending.join()
+                            .map(cause -> "the member has stopped: " + cause.getMessage())
+                            .orElse("the member is closed"));
         }
         try {
             if (member != null
                     && member.service(Supplier.class.getName(), "(quoin.role=readiness)")
                             instanceof Supplier<?> checks) {
-                return String.valueOf(((CompletableFuture<?>) checks.get()).get(PROGRESS_SECONDS, TimeUnit.SECONDS));
+                Map<String, String> problems = new LinkedHashMap<>();
+                for (Object each :
+                        (List<?>) ((CompletableFuture<?>) checks.get()).get(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
+                    Map.Entry<?, ?> problem = (Map.Entry<?, ?>) each;
+                    problems.merge(
+                            problem.getKey().toString(), problem.getValue().toString(), Lifecycle::join);
+                }
+                return Collections.unmodifiableMap(problems);
             }
-            return "the member's bundles are starting";
+            return Map.of("starting", "the member's bundles are starting");
         } catch (Exception e) {
-            return "the member did not finish its checks: " + e;
+            return Map.of("other", "the member did not finish its checks: " + e);
         }
+    }
+
+    private static String join(String first, String second) {
+        return first + "; " + second;
     }
 
     List<String> warnings() {

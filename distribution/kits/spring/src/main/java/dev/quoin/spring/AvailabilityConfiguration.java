@@ -3,6 +3,7 @@ package dev.quoin.spring;
 import dev.quoin.client.Client;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -53,14 +54,14 @@ class AvailabilityConfiguration {
             // The application may run a member only for others, and have no credentials of its own.
             Contacts contacts = new Contacts(properties.member(), settings::getObject);
             LeaderWait wait = new LeaderWait(
-                    problem -> contacts.of(problem, members.getObject().clientUrls()), System::nanoTime);
+                    codes -> contacts.of(codes, members.getObject().clientUrls()), System::nanoTime);
             return new AvailabilityMonitor(publisher, () -> {
                 LocalMembers local = members.getIfAvailable();
                 if (local == null) {
                     return Optional.empty();
                 }
-                Optional<String> problem = Checks.firstProblem(local.checkReadiness());
-                return local.hasStopped() ? problem : wait.next(problem);
+                Map<String, String> problems = Checks.firstProblems(local.checkReadiness());
+                return local.hasStopped() ? Checks.text(problems) : wait.next(problems);
             });
         }
         return new AvailabilityMonitor(publisher, () -> {
@@ -68,7 +69,7 @@ class AvailabilityConfiguration {
             members.ifAvailable(local -> checks.addAll(local.checkReadiness()));
             // NOSPACE leaves all copies ready: they serve reads, and the deletions that end it.
             clients.ifUnique(client -> checks.addAll(List.of(Checks.read(client), Checks.alarms(client, "CORRUPT"))));
-            return Checks.firstProblem(checks);
+            return Checks.text(Checks.firstProblems(checks));
         });
     }
 

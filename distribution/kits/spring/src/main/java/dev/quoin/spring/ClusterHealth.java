@@ -29,7 +29,7 @@ final class ClusterHealth {
         checks.add(Checks.read(client));
         checks.add(Checks.alarms(client, "CORRUPT", "NOSPACE"));
         Map<String, Object> details = new LinkedHashMap<>();
-        Checks.firstProblem(checks).ifPresent(problem -> details.put(ERROR, problem));
+        Checks.text(Checks.firstProblems(checks)).ifPresent(problem -> details.put(ERROR, problem));
         members.ifAvailable(local -> details.put("warnings", local.warnings()));
         details.remove("warnings", List.of());
         return details;

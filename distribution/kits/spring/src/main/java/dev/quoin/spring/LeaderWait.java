@@ -1,7 +1,9 @@
 package dev.quoin.spring;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -27,7 +29,7 @@ final class LeaderWait {
         UNREACHABLE
     }
 
-    private final Function<String, Contact> contacts;
+    private final Function<Set<String>, Contact> contacts;
     private final LongSupplier nanos;
 
     private boolean started;
@@ -39,21 +41,22 @@ final class LeaderWait {
 
     private boolean warned;
 
-    /** Takes what finds the contact for a member's problem. */
-    LeaderWait(Function<String, Contact> contacts, LongSupplier nanos) {
+    /** Takes what finds the contact for the codes of a member's problems. */
+    LeaderWait(Function<Set<String>, Contact> contacts, LongSupplier nanos) {
         this.contacts = contacts;
         this.nanos = nanos;
     }
 
     /** Takes the result of each check of the member, and returns why the application is not ready. */
-    Optional<String> next(Optional<String> problem) {
+    Optional<String> next(Map<String, String> problems) {
+        Optional<String> problem = Checks.text(problems);
         if (problem.isEmpty()) {
             waiting = false;
             readyToBeReached = false;
             warned = false;
             return problem;
         }
-        Contact contact = readyToBeReached ? Contact.UNREACHABLE : contacts.apply(problem.get());
+        Contact contact = readyToBeReached ? Contact.UNREACHABLE : contacts.apply(problems.keySet());
         long now = nanos.getAsLong();
         if (!started || contact == Contact.ANSWERED) {
             started = true;

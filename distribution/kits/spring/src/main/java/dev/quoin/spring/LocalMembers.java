@@ -4,7 +4,7 @@ import dev.quoin.embedded.EmbeddedMember;
 import dev.quoin.embedded.MemberException;
 import java.net.URI;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -39,7 +39,7 @@ final class LocalMembers {
     List<Checks.Check> checkReadiness() {
         return members.stream()
                 .filter(member -> !hasRetired(member))
-                .map(member -> new Checks.Check(member.checkReadiness(), Optional.of(SILENT)))
+                .map(member -> new Checks.Check(member.readinessProblems(), Map.of("no_leader", SILENT)))
                 .toList();
     }
 

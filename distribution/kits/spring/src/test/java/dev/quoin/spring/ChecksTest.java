@@ -24,7 +24,7 @@ final class ChecksTest {
                 return true;
             }));
             for (int i = 0; i < 3; i++) {
-                assertThat(Checks.alarms(client, "CORRUPT").problem().join()).isEmpty();
+                assertThat(Checks.alarms(client, "CORRUPT").problems().join()).isEmpty();
             }
             assertThat(asked).hasValue(expected);
         }

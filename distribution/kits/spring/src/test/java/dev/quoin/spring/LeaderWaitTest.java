@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.spring.LeaderWait.Contact;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,11 +15,12 @@ class LeaderWaitTest {
     private static final Duration ALMOST = LeaderWait.PATIENCE.minusNanos(1);
 
     private long now = Duration.ofDays(1).toNanos();
-    private final LeaderWait wait = new LeaderWait(Contact::valueOf, () -> now);
+    private final LeaderWait wait =
+            new LeaderWait(codes -> Contact.valueOf(codes.iterator().next()), () -> now);
 
     private boolean isReady(Duration later, Contact contact) {
         now += later.toNanos();
-        return wait.next(Optional.of(contact.name())).isEmpty();
+        return wait.next(Map.of(contact.name(), "a text")).isEmpty();
     }
 
     @ParameterizedTest
@@ -33,7 +35,7 @@ class LeaderWaitTest {
 
     @Test
     void aReadyCopyStaysReadyWithoutALeaderButNotWithAProblemOfItsOwn() {
-        assertThat(wait.next(Optional.empty())).isEmpty();
+        assertThat(wait.next(Map.of())).isEmpty();
         assertThat(isReady(Duration.ZERO, Contact.NO_LEADER)).isTrue();
         assertThat(isReady(Duration.ZERO, Contact.ANSWERED)).isFalse();
     }
@@ -43,7 +45,7 @@ class LeaderWaitTest {
         assertThat(isReady(Duration.ZERO, Contact.UNREACHABLE)).isFalse();
         assertThat(isReady(LeaderWait.PATIENCE, Contact.UNREACHABLE)).isTrue();
         assertThat(isReady(Duration.ZERO, Contact.ANSWERED)).isTrue();
-        assertThat(wait.next(Optional.empty())).isEmpty();
+        assertThat(wait.next(Map.of())).isEmpty();
         assertThat(isReady(Duration.ZERO, Contact.ANSWERED)).isFalse();
     }
 
@@ -53,9 +55,9 @@ class LeaderWaitTest {
             throw new AssertionError("there is no cluster to ask");
         });
         // The JDK refuses this address without asking a name server.
-        assertThat(contacts.of("catching up with the leader", List.of("http://[::g]:2379")))
+        assertThat(contacts.of(Set.of("starting"), List.of("http://[::g]:2379")))
                 .isEqualTo(Contact.UNREACHABLE);
-        assertThat(contacts.of("catching up with the leader", List.of("http://127.0.0.1:2379")))
+        assertThat(contacts.of(Set.of("starting"), List.of("http://127.0.0.1:2379")))
                 .isEqualTo(Contact.ANSWERED);
     }
 }

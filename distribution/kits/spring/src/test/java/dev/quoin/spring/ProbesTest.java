@@ -26,6 +26,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -124,7 +126,7 @@ class ProbesTest {
         try (EmbeddedMember first = member("first").clientUrls(cluster).start()) {
             first.ready().join();
             Contacts contacts = contacts(joining);
-            assertThat(contacts.of(LocalMembers.SILENT, List.of())).isEqualTo(Contact.ANSWERED);
+            assertThat(contacts.of(Set.of("no_leader"), List.of())).isEqualTo(Contact.ANSWERED);
             joining.getBean(EmbeddedMember.class).ready().join();
             await(joining, ACCEPTING_TRAFFIC);
             try (EmbeddedMember hidden = member("hidden")
@@ -330,15 +332,16 @@ class ProbesTest {
         return new Contacts(copy.getBean(QuoinProperties.class).member(), () -> copy.getBean(ClientSettings.class));
     }
 
-    /** Waits for a problem of a real member, whose words the starter must know. */
+    /** Waits for a problem of a real member, whose code the starter must know. */
     private static void awaitContact(ApplicationContext copy, String words, Contact contact) {
         LocalMembers members = copy.getBean(LocalMembers.class);
-        AtomicReference<String> problem = new AtomicReference<>("");
+        AtomicReference<Map<String, String>> problem = new AtomicReference<>(Map.of());
         Await.until(Await.LIMIT, () -> words + " in: " + problem, () -> {
-            problem.set(Checks.firstProblem(members.checkReadiness()).orElse(""));
+            problem.set(Checks.firstProblems(members.checkReadiness()));
             return problem.toString().contains(words);
         });
-        assertThat(contacts(copy).of(problem.toString(), members.clientUrls())).isEqualTo(contact);
+        assertThat(contacts(copy).of(Objects.requireNonNull(problem.get()).keySet(), members.clientUrls()))
+                .isEqualTo(contact);
     }
 
     private ConfigurableApplicationContext start(SpringApplicationBuilder application, String... arguments) {

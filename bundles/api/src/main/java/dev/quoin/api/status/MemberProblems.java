@@ -1,0 +1,14 @@
+package dev.quoin.api.status;
+
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** The service with the result of this member's latest comparison with its cluster. It is thread-safe and does not block. */
+@ProviderType
+public interface MemberProblems {
+    /**
+     * Returns a problem for each request filter or authenticator that another member has and this member lacks,
+     * followed by the problems of each {@link StatusSource}, and by the warnings about the cluster's voters.
+     */
+    List<Problem> problems();
+}
