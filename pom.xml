@@ -146,6 +146,8 @@
 
     <!-- After package, so that a plain build makes only the Javadoc that goes into the archive. -->
     <javadoc.phase>verify</javadoc.phase>
+    <!-- The packages of a module that are not promised. -->
+    <javadoc.excluded/>
 
     <!-- libraries -->
     <accp.version>2.5.0</accp.version>
@@ -607,6 +609,7 @@
               </goals>
               <configuration>
                 <doclint>none</doclint>
+                <excludePackageNames>${javadoc.excluded}</excludePackageNames>
                 <legacyMode>true</legacyMode>
                 <quiet>true</quiet>
                 <notimestamp>true</notimestamp>
@@ -749,10 +752,13 @@ needsSettings = $<needs;dev.quoin.api.settings.SettingsCheck>
 needsMember = $<needs;dev.quoin.api.server.Member>
 needsPorts = $<needs;dev.quoin.api.endpoint.PortsOpen>
 -fixupmessages.libraries: "Unused Import-Package instructions"
+# An inner package has the release's version, and changes in place, so a bundle imports it from its own release only.
+ours = $<matches;$<@package>;dev.quoin.*>
+inner = $<if;$<ours>;$<is;$<@>;$<versionmask;===;$<Bundle-Version>>>>
 # Our packages have also grown in micro versions, so the lower bound of an import includes the micro version.
-floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
--consumer-policy: $<range;[$<floor>,+)>
--provider-policy: $<range;[$<floor>,=+)>
+floor = $<if;$<ours>;===;==>
+-consumer-policy: $<range;[$<floor>,$<if;$<inner>;==+;+>)>
+-provider-policy: $<range;[$<floor>,$<if;$<inner>;==+;=+>)>
 # bnd expands this itself: it would take the backslashes of a Windows path for escapes.
 -includeresource.license: META-INF/LICENSE=$<maven.multiModuleProjectDirectory>/LICENSE
 -noextraheaders: true

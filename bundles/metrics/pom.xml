@@ -25,6 +25,11 @@
       <artifactId>api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
 </project>

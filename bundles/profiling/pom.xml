@@ -29,5 +29,10 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

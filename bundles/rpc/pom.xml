@@ -13,6 +13,10 @@
   <name>Quoin rpc</name>
   <description>etcd's messages and gRPC stubs</description>
 
+  <properties>
+    <javadoc.excluded>dev.quoin.rpc.admin,dev.quoin.rpc.grpc.admin,dev.quoin.rpc.grpc.archive,dev.quoin.rpc.grpc.caller</javadoc.excluded>
+  </properties>
+
   <dependencies>
     <!-- Generated code runs on newer libraries, but not on older ones. -->
     <dependency>

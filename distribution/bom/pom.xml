@@ -9,7 +9,7 @@
   <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quoin BOM</name>
-  <description>The versions of Quoin's artifacts, and of the annotations and libraries that a bundle is written with</description>
+  <description>The versions of the artifacts that Quoin's manual names, and of the annotations and libraries that a bundle is written with</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -33,58 +33,16 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.quoin</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>archive</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>auth</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>backend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>backend-contract</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>backend.memory</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>backend.mvstore</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>backend.rocksdb</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>backend.xodus</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>calls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>client.transport</artifactId><version>${project.version}</version><classifier>shaded</classifier></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>common</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>discovery</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>endpoint</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>env</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>gocompat</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>karaf</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.isolated</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>lib.log</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>lib.xodus</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>limits</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>oidc</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>deploy</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>metrics</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>mvcc</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>operations</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>os</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>peer</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>profiling</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-exam</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>rpc</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>settings</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>shell</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>singleton</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>rsa.discovery</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>snapshot</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>tracing</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>v2</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>v2store</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>v3</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>v3.gateway</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quoin</groupId><artifactId>wal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>tar.gz</type></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>features</artifactId><version>${project.version}</version><type>xml</type><classifier>features</classifier></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>kar</type><classifier>karaf</classifier></dependency>

@@ -26,6 +26,11 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Modules that use Client or Cluster have these three, and a transport. -->
     <dependency>
       <groupId>dev.quoin</groupId>

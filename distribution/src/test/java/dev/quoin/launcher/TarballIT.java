@@ -65,15 +65,8 @@ final class TarballIT {
     }
 
     @Test
-    void theBomHasThisVersionAndNamesEveryBundle() throws IOException {
-        String bom = Files.readString(Path.of("bom/pom.xml"));
-        assertThat(bom).contains("<version>" + VERSION + "</version>");
-        try (Stream<Path> artifacts = Files.list(home.resolve("system/dev/quoin"))) {
-            assertThat(artifacts.map(artifact -> "<artifactId>" + artifact.getFileName() + "<"))
-                    .filteredOn(element -> !bom.contains(element))
-                    .as("missing in distribution/bom/pom.xml")
-                    .isEmpty();
-        }
+    void theBomHasThisVersion() throws IOException {
+        assertThat(Path.of("bom/pom.xml")).content().contains("<version>" + VERSION + "</version>");
     }
 
     @Test

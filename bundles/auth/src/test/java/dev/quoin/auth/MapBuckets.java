@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.itests.support.fake.FakeTxn;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Buckets in memory. A write is visible at once. */
-final class MapBuckets implements StoreTxn, BackendSnapshot {
+final class MapBuckets implements FakeTxn, BackendSnapshot {
     private final Map<Bucket, NavigableMap<byte[], byte[]>> buckets = new HashMap<>();
 
     /** A store that can only be pinned. */

@@ -1,10 +1,10 @@
 package dev.quoin.auth;
 
 import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.itests.support.fake.FakeTxn;
 
 /** Discards what is written. */
-final class NoStore implements StoreTxn {
+final class NoStore implements FakeTxn {
     @Override
     public void put(Bucket bucket, byte[] key, byte[] value) {}
 

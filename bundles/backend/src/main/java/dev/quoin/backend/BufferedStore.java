@@ -398,4 +398,10 @@ final class BufferedStore implements StateStore {
         queue.close();
         writer.awaitEnd(closeMillisMax);
     }
+
+    /** There is no limit, because {@code SplittingBackend} stores a long value in pieces. */
+    @Override
+    public int valueBytesMax() {
+        return Integer.MAX_VALUE;
+    }
 }

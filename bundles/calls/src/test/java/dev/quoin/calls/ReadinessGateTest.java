@@ -23,7 +23,17 @@ final class ReadinessGateTest {
     private Absence absence;
     private final ReadinessGate gate = new ReadinessGate(() -> member, () -> absence);
 
-    private record Away(List<String> missing, String reason, boolean replacing) implements Absence {}
+    private record Away(List<String> missing, String reason, boolean replacing) implements Absence {
+        @Override
+        public List<String> failedComponents() {
+            return List.of();
+        }
+
+        @Override
+        public List<String> stopped() {
+            return List.of();
+        }
+    }
 
     @AfterEach
     void endLoop() throws InterruptedException {

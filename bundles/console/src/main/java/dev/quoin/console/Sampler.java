@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.common.errors.SafeCaller;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -74,6 +76,37 @@ final class Sampler {
         @Override
         public HttpBody stream(int status, Map<String, String> headers) {
             throw new UnsupportedOperationException("the console reads the metrics in one piece");
+        }
+
+        @Override
+        public void onDisconnect(Runnable task) {}
+
+        @Override
+        public void abort() {}
+
+        @Override
+        public String requestTarget() {
+            return "";
+        }
+
+        @Override
+        public Charge memory() {
+            return Charge.uncounted();
+        }
+
+        @Override
+        public void later(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public boolean secure() {
+            return false;
+        }
+
+        @Override
+        public WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
+            throw new UnsupportedOperationException("this responder cannot upgrade to WebSocket");
         }
     }
 }

@@ -10,4 +10,14 @@ record Away(List<String> missing, String reason, boolean replacing) implements A
     static Away stopped(String bundle) {
         return new Away(List.of(bundle), bundle + " is not running", false);
     }
+
+    @Override
+    public List<String> failedComponents() {
+        return List.of();
+    }
+
+    @Override
+    public List<String> stopped() {
+        return List.of();
+    }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Histogram;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.itests.support.fake.FakeResponder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -193,7 +193,7 @@ class MetricsPageTest {
     }
 
     /** Keeps what was answered. */
-    private static final class Response implements HttpResponder {
+    private static final class Response implements FakeResponder {
 
         private Map<String, String> headers = Map.of();
         private byte[] body = {};

@@ -4,9 +4,10 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
-import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.Pairs;
+import dev.quoin.itests.support.fake.FakeStore;
+import dev.quoin.itests.support.fake.FakeTxn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
 /** A store in memory whose transactions are seen when they end, all at once; snapshots are whole copies. */
-final class MapStore implements StateStore {
+final class MapStore implements FakeStore {
     final AtomicInteger gets = new AtomicInteger();
 
     /** How many more scans fail when they reach {@link #damagedRevision}. */
@@ -75,7 +76,7 @@ final class MapStore implements StateStore {
         return new Txn();
     }
 
-    private final class Txn implements StoreTxn {
+    private final class Txn implements FakeTxn {
 
         private final List<Runnable> writes = new ArrayList<>();
 

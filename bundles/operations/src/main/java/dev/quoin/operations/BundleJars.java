@@ -4,7 +4,6 @@ import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -29,10 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /** Serves the bundle {@code deploy}: it finds the bundles' jars and dependencies, and guards their changes. */
@@ -40,13 +37,13 @@ record BundleJars(
         InstalledBundles bundles,
         AddedBundles added,
         Overrides overrides,
-        AtomicReference<BundleOperations> view,
+        BundleOperations operations,
         Components components,
         MemberTracker tracker,
         UpdateCheck check,
         LocalTrial trial,
         OpenDeployment deployment)
-        implements ManagedBundles, GuardedChanges {
+        implements ManagedBundles {
     @Override
     public boolean hosted() {
         return !added.isUsed();
@@ -78,29 +75,9 @@ record BundleJars(
     }
 
     @Override
-    public void supervise(@Nullable Duration stepTimeout) {
-        view.set(operations()
-                .with(stepTimeout == null ? OperationPolicy.LOCAL : new OperationPolicy(stepTimeout, true)));
-    }
-
-    @Override
     public ManagedBundles withStepTimeout(Duration stepTimeout) {
         BundleOperations deployed = operations().with(new OperationPolicy(stepTimeout, true));
-        return new BundleJars(
-                bundles,
-                added,
-                overrides,
-                new AtomicReference<>(deployed),
-                components,
-                tracker,
-                check,
-                trial,
-                deployment);
-    }
-
-    @Override
-    public BundleOperations operations() {
-        return view.get();
+        return new BundleJars(bundles, added, overrides, deployed, components, tracker, check, trial, deployment);
     }
 
     @Override

@@ -29,6 +29,7 @@ final class MemberTracker {
     private static final int QUORUM_SECONDS_MAX = 3;
 
     private volatile @Nullable Member member;
+    private volatile @Nullable GatedMember gated;
     private volatile @Nullable Backends backends;
     private volatile @Nullable SettingsCheck settings;
     private volatile @Nullable MemberProblems statusProblems;
@@ -40,6 +41,16 @@ final class MemberTracker {
     void unbind(Member gone) {
         if (member == gone) {
             member = null;
+        }
+    }
+
+    void bind(GatedMember arrived) {
+        gated = arrived;
+    }
+
+    void unbind(GatedMember gone) {
+        if (gated == gone) {
+            gated = null;
         }
     }
 
@@ -139,7 +150,8 @@ final class MemberTracker {
     }
 
     String gateReason() {
-        return member instanceof GatedMember gated ? gated.gateReason() : "";
+        GatedMember present = gated;
+        return present == null ? "" : present.gateReason();
     }
 
     List<FilterState> filters() {

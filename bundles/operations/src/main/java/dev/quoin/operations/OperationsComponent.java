@@ -1,6 +1,7 @@
 package dev.quoin.operations;
 
 import dev.quoin.api.backend.Backends;
+import dev.quoin.api.deploy.GatedMember;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.Absence;
@@ -133,7 +134,20 @@ public final class OperationsComponent {
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+<<<<<<< HEAD
     void bindProblems(MemberProblems problems) {
+=======
+    void bindGated(GatedMember gated) {
+        tracker.bind(gated);
+    }
+
+    void unbindGated(GatedMember gated) {
+        tracker.unbind(gated);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindProblems(StatusProblems problems) {
+>>>>>>> bfab661d9 (api: promise what the manual names, and make the other packages inner seams)
         tracker.bind(problems);
     }
 

@@ -38,7 +38,6 @@ import dev.quoin.operations.work.UpdateContext;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -179,16 +178,7 @@ final class OperationsWiring implements AutoCloseable {
                         thread),
                 config,
                 OperationPolicy.LOCAL);
-        jars = new BundleJars(
-                bundles,
-                added,
-                overrides,
-                new AtomicReference<>(operations),
-                components,
-                tracker,
-                check,
-                trial,
-                deployment);
+        jars = new BundleJars(bundles, added, overrides, operations, components, tracker, check, trial, deployment);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = reason -> {
             missing.failureIsPrivate(

@@ -92,6 +92,11 @@ final class BackendMigrationsTest {
         public @Nullable StoreMove current() {
             return move.end.isDone() ? null : move;
         }
+
+        @Override
+        public String missingEngine() {
+            return "";
+        }
     }
 
     private static Step next(BlockingQueue<Step> heard) throws InterruptedException {

@@ -3,13 +3,14 @@ package dev.quoin.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpResponder.HttpBody;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.api.server.Caller;
 import dev.quoin.endpoint.PeerPort;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.peer.wire.MessageCodec;
 import java.nio.file.Path;
 import java.util.List;
@@ -165,7 +166,7 @@ final class FullQueuesTest {
     }
 
     /** Another member's end of a connection: keeps the status of an answer, and takes more of a stream only when resumed. */
-    private static final class Caller implements HttpResponder, HttpBody {
+    private static final class Caller implements FakeResponder, HttpBody {
         private int status;
         private long written;
         private Runnable resume = () -> {};
@@ -199,5 +200,10 @@ final class FullQueuesTest {
 
         @Override
         public void end() {}
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
     }
 }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.itests.support.fake.FakeResponder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class PprofTest {
         return response;
     }
 
-    private static final class Response implements HttpResponder {
+    private static final class Response implements FakeResponder {
         final CompletableFuture<String> answer = new CompletableFuture<>();
         Runnable disconnect;
 

@@ -1,6 +1,5 @@
 package dev.quoin.server;
 
-import dev.quoin.api.deploy.GatedMember;
 import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
@@ -25,7 +24,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** The member as one bundle sees it; see the package {@code scope}. */
-final class BundleMember implements Member, GatedMember, AutoCloseable {
+final class BundleMember implements Member, AutoCloseable {
     private final MemberSupervisor supervisor;
     private final FilterChain filters;
     private final LongSupplier warningUnaryMillis;
@@ -122,11 +121,6 @@ final class BundleMember implements Member, GatedMember, AutoCloseable {
     @Override
     public List<FilterState> filters() {
         return filters.states();
-    }
-
-    @Override
-    public String gateReason() {
-        return filters.gateReason();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.deploy.GatedMember;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
@@ -18,12 +19,12 @@ import org.osgi.service.component.annotations.Reference;
 
 /** The member's component: active while its dependencies are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
-        service = MemberComponent.class,
+        service = {MemberComponent.class, GatedMember.class},
         immediate = true,
         configurationPid = MemberConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Capability(namespace = "osgi.service", uses = Member.class, attribute = MemberComponent.OFFERED)
-public final class MemberComponent {
+public final class MemberComponent implements GatedMember {
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.server.Member\"";
 
     /** A deactivation waits no longer than this for a start that is under way. */
@@ -72,7 +73,8 @@ public final class MemberComponent {
         return supervisor.status();
     }
 
-    String gateReason() {
+    @Override
+    public String gateReason() {
         return filters.gateReason();
     }
 

@@ -18,6 +18,7 @@ import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -273,7 +274,7 @@ final class WiredMember implements AutoCloseable {
     }
 
     private static HttpResponder responder(CompletableFuture<PeerResponse> answered) {
-        return new HttpResponder() {
+        return new FakeResponder() {
             @Override
             public void respond(int status, Map<String, String> headers, byte[] body) {
                 answered.complete(new PeerResponse(status, headers, body));

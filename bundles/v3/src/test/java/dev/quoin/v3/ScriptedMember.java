@@ -4,25 +4,28 @@ import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,10 +72,10 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     @SuppressWarnings("unchecked") // All methods take caller, request and reply.
     private <T> T scripted(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
-            Script<Object, Object> script = scripts.get(method.getName());
-            if (script == null && method.isDefault()) {
-                return InvocationHandler.invokeDefault(self, method, args);
+            if (method.getName().equals("snapshotVersion")) {
+                return "";
             }
+            Script<Object, Object> script = scripts.get(method.getName());
             if (script == null) {
                 throw new AssertionError("unexpected " + method);
             }
@@ -182,5 +185,64 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     @Override
     public void close() {
         signals.add("close");
+    }
+
+    @Override
+    public boolean serving() {
+        return true;
+    }
+
+    @Override
+    public String waitingFor() {
+        return "";
+    }
+
+    @Override
+    public AuthRequests auth() {
+        return AuthRequests.STOPPED;
+    }
+
+    @Override
+    public String user(Caller caller) {
+        return "";
+    }
+
+    @Override
+    public boolean filterSettingsReserved() throws MemberException {
+        throw new MemberException(EtcdError.STOPPED);
+    }
+
+    @Override
+    public List<FilterState> filters() {
+        return List.of();
+    }
+
+    @Override
+    public Optional<V2Requests> v2() {
+        return Optional.empty();
+    }
+
+    @Override
+    public String announcedVersion() {
+        return level().announced();
+    }
+
+    @Override
+    public long warningUnaryMillis() {
+        return 300;
+    }
+
+    @Override
+    public void handOver() {}
+
+    @Override
+    public void authorizeCounted(
+            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
+        authorize(caller, request, reply);
+    }
+
+    @Override
+    public int countOf(String user) {
+        return 0;
     }
 }

@@ -3,10 +3,10 @@ package dev.quoin.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.server.OpenedMember;
 import dev.quoin.server.admission.PeerState;
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class MachineRequests implements PeerRequests {
                 here.address().certificateName());
     }
 
-    private record Responder(Consumer<PeerResponse> answered) implements HttpResponder {
+    private record Responder(Consumer<PeerResponse> answered) implements FakeResponder {
 
         @Override
         public void respond(int status, Map<String, String> headers, byte[] body) {

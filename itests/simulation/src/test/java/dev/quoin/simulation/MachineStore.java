@@ -10,6 +10,8 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Disk;
 import dev.quoin.env.fixture.Pairs;
+import dev.quoin.itests.support.fake.FakeStore;
+import dev.quoin.itests.support.fake.FakeTxn;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,7 +174,7 @@ final class MachineStore implements ActiveBackend {
         return durable;
     }
 
-    private final class OpenStore implements StateStore {
+    private final class OpenStore implements FakeStore {
 
         private final KeptStore kept;
         private final boolean filed;
@@ -195,7 +197,7 @@ final class MachineStore implements ActiveBackend {
             return open;
         }
 
-        private final class Txn implements StoreTxn {
+        private final class Txn implements FakeTxn {
 
             private final List<KeptStore.Write> writes = new ArrayList<>();
 

@@ -1,9 +1,9 @@
 package dev.quoin.api.auth;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Records who changed what, and whose requests were refused. It is thread-safe and never blocks. */
-@ProviderType
+@ConsumerType
 public interface AuditLog {
     /**
      * Adds a record, which is written in the background. It is dropped if too many records are waiting to be written.

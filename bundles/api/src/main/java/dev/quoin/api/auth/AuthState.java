@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.rpc.authpb.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An immutable snapshot of the users, roles and permissions. Every change creates a new snapshot, so any thread may
@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Ranges are written as in requests: an empty end for a single key, a single zero byte for all keys from the first
  * on.
  */
-@ProviderType
+@ConsumerType
 public interface AuthState {
     /** The user that must exist while authentication is enabled, and the role that may do everything. */
     String ROOT = "root";

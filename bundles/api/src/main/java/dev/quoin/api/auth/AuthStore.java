@@ -7,7 +7,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Holds the users, roles and tokens of one member. It identifies a caller and the key ranges that the caller's roles
@@ -16,7 +16,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Only the thread that applies log entries may call {@link #apply} and {@link #reload}. Any thread may call the
  * other methods.
  */
-@ProviderType
+@ConsumerType
 public interface AuthStore extends AutoCloseable {
     /** Returns the users, roles and permissions as of the last applied log entry. */
     AuthState state();

@@ -2,10 +2,10 @@ package dev.quoin.api.auth;
 
 import dev.quoin.api.backend.StateStore;
 import java.io.IOException;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Opens the users, roles and tokens of a member. */
-@ProviderType
+@ConsumerType
 public interface AuthStores {
     /**
      * Loads the users and roles from a store, and reads the key files that the options name. This method blocks. The

@@ -5,7 +5,7 @@
  * {@link dev.quoin.api.server.AuthRequests} instead.
  */
 @Export
-@Version("1.1.0")
+@Version("1.1.1")
 @NullMarked
 package dev.quoin.api.auth;
 

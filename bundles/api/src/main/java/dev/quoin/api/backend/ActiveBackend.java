@@ -31,9 +31,7 @@ public interface ActiveBackend {
      *
      * @param snapDirectory the directory that the store was opened with
      */
-    default void leaveOpen(StateStore ended, Path snapDirectory) throws BackendException {
-        ended.close();
-    }
+    void leaveOpen(StateStore ended, Path snapDirectory) throws BackendException;
 
     /**
      * Creates an empty store in a new directory, as a replacement for the active store. The active store need not be

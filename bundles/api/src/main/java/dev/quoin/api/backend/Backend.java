@@ -1,6 +1,6 @@
 package dev.quoin.api.backend;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An open store of a storage engine, which holds one ordered map from byte keys to byte values for each {@link Bucket}.
@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * any thread may take and read snapshots. The methods may block on disk I/O, and the calling threads are never
  * interrupted. The caller of {@link BackendFactory#open} closes the store.
  */
-@ProviderType
+@ConsumerType
 public interface Backend extends AutoCloseable {
 
     /**

@@ -2,13 +2,13 @@ package dev.quoin.api.backend;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The entry point of a storage engine, which opens its stores. Register it as an OSGi service with the property
  * {@link #NAME}. Any thread may call a factory, so it should keep no state about the stores that it opens.
  */
-@ProviderType
+@ConsumerType
 public interface BackendFactory {
 
     /** The service property that holds the engine's name. Its value should equal {@link #name()}. */

@@ -1,14 +1,14 @@
 package dev.quoin.api.backend;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A read-only view of a store at one point in time. Several threads may read it concurrently, and reads may block on
  * disk I/O. The code that obtained the snapshot must close it, because an open snapshot may prevent the engine from
  * reclaiming disk space.
  */
-@ProviderType
+@ConsumerType
 public interface BackendSnapshot extends AutoCloseable {
 
     /**

@@ -49,7 +49,5 @@ public interface Backends {
      * Returns the name of the engine that the member is waiting for and that no installed bundle provides, or the empty
      * string if no engine is missing.
      */
-    default String missingEngine() {
-        return "";
-    }
+    String missingEngine();
 }

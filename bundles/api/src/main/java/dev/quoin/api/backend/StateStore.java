@@ -49,9 +49,7 @@ public interface StateStore extends AutoCloseable {
      * Returns the length in bytes of the longest value that can be stored. Writing a longer one may make the store
      * fail. Any thread may call this method.
      */
-    default int valueBytesMax() {
-        return Integer.MAX_VALUE;
-    }
+    int valueBytesMax();
 
     /**
      * Returns the bytes that the engine occupies on disk (or on the heap, if it is not durable), plus the buffered
@@ -69,9 +67,7 @@ public interface StateStore extends AutoCloseable {
      * Returns the highest {@link #sizeInUse()} since the store was created or last rewritten. The storage quota applies
      * to this size. Any thread may call this method.
      */
-    default long totalSize() {
-        return sizeOnDisk();
-    }
+    long totalSize();
 
     /** Tells the store that many keys were deleted, so that the engine may reclaim their space in the background. */
     void reclaim();
@@ -94,25 +90,20 @@ public interface StateStore extends AutoCloseable {
      * Returns the {@link StoreFiles#format} of files that can replace this store, or null if the engine does not
      * support copying files. Any thread may call this method.
      */
-    default @Nullable String fileFormat() {
-        return null;
-    }
+    @Nullable
+    String fileFormat();
 
     /**
      * Returns whether the active engine keeps its data after the process exits. A switch of engines may change the
      * result. Any thread may call this method.
      */
-    default boolean durable() {
-        return true;
-    }
+    boolean durable();
 
     /**
      * Returns whether a defragmentation or a switch of engines is running, so that other tasks that read the whole
      * store can be postponed. Any thread may call this method.
      */
-    default boolean moving() {
-        return false;
-    }
+    boolean moving();
 
     /**
      * Sets the callback that writes a checkpoint before the store switches to an engine that is not durable. A
@@ -120,7 +111,7 @@ public interface StateStore extends AutoCloseable {
      *
      * @param checkpoint the callback, which runs on one of the store's background threads
      */
-    default void checkpointBy(Checkpoint checkpoint) {}
+    void checkpointBy(Checkpoint checkpoint);
 
     /**
      * A callback with which the store's owner saves the state to disk before a switch to an engine that is not durable.
@@ -158,17 +149,13 @@ public interface StateStore extends AutoCloseable {
      * Returns whether a read of a record has failed since the store was opened, so that it may be damaged. Any thread
      * may call this method.
      */
-    default boolean readFailed() {
-        return false;
-    }
+    boolean readFailed();
 
     /**
      * Returns for how many milliseconds the engine has been busy with its current write or sync, or 0 if it is idle. Any
      * thread may call this method.
      */
-    default long writingMillis() {
-        return 0;
-    }
+    long writingMillis();
 
     /** Cancels a running move and closes the store. Blocks while the engine shuts down. Further calls do nothing. */
     @Override

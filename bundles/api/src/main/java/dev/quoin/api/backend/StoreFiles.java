@@ -2,7 +2,7 @@ package dev.quoin.api.backend;
 
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The files that hold a snapshot of a store. Copying them yields a store with the snapshot's content, without reading
@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>An engine that offers its files must only append to them and never overwrite bytes, because a copy may share them
  * with an open store through hard links.
  */
-@ProviderType
+@ConsumerType
 public interface StoreFiles {
 
     /**

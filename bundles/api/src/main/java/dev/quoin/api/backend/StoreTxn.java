@@ -28,7 +28,7 @@ public interface StoreTxn {
      *
      * @throws BackendException if the store has failed; the transaction must still be ended or aborted
      */
-    default void spill() throws BackendException {}
+    void spill() throws BackendException;
 
     /**
      * Ends the transaction, and makes its writes visible to other threads. This cannot fail.
@@ -38,10 +38,7 @@ public interface StoreTxn {
 
     /**
      * Ends the transaction without storing its writes, and makes the store fail, because its owner's state in memory no
-     * longer matches it. As in a crash, the newest transactions that were not committed may be lost too. The default
-     * implementation, for a store that cannot drop writes, calls {@link #end}.
+     * longer matches it. As in a crash, the newest transactions that were not committed may be lost too.
      */
-    default void abort(Throwable cause) {
-        end();
-    }
+    void abort(Throwable cause);
 }

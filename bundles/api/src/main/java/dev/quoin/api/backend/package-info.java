@@ -37,7 +37,7 @@
  * <p>Test an engine with {@code BackendContract} from the {@code backend-contract} artifact.
  */
 @Export
-@Version("1.2.0")
+@Version("1.2.1")
 @NullMarked
 package dev.quoin.api.backend;
 

@@ -5,10 +5,8 @@
  * before a lease expires.
  */
 @Export
-@Version("1.0.0")
 @NullMarked
 package dev.quoin.api.backlog;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -36,15 +36,13 @@ public interface HttpResponder {
      * Runs a task once, on the event loop, if the client goes away (or is disconnected) before the response has ended; also
      * if it is gone already. A long poll cancels its wait here. Several tasks may be registered.
      */
-    default void onDisconnect(Runnable task) {}
+    void onDisconnect(Runnable task);
 
     /** Drops the connection (in HTTP/2, resets the stream), so that the client sees a partial response as an error. */
-    default void abort() {}
+    void abort();
 
     /** Returns the request's path and query as the client sent them, not decoded; empty if that is not known. */
-    default String requestTarget() {
-        return "";
-    }
+    String requestTarget();
 
     /**
      * Returns the request's charge against the memory budget. The endpoint closes it when the response is complete or
@@ -54,22 +52,16 @@ public interface HttpResponder {
      * handler must add any other memory that it allocates or keeps. If that does not fit, the handler waits with
      * {@link Charge#addOrWait}, or calls {@link HttpHandler#refuse} if nothing has been written.
      */
-    default Charge memory() {
-        return Charge.uncounted();
-    }
+    Charge memory();
 
     /**
-     * Queues a task on the connection's event loop, or runs it at once if there is no event loop. Use it to resume a
-     * request that has waited for memory. The task must not block.
+     * Queues a task on the connection's event loop. Use it to resume a request
+     * that has waited for memory. The task must not block.
      */
-    default void later(Runnable task) {
-        task.run();
-    }
+    void later(Runnable task);
 
     /** Returns whether the request came over TLS. */
-    default boolean secure() {
-        return false;
-    }
+    boolean secure();
 
     /**
      * Upgrades the connection to a WebSocket instead of sending a response. Call it only if {@link WebSocket#requested}
@@ -77,11 +69,8 @@ public interface HttpResponder {
      * socket is closed.
      *
      * @param headers extra headers for the 101 response, such as {@code Sec-WebSocket-Protocol}
-     * @throws UnsupportedOperationException if this responder does not support WebSocket
      */
-    default WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
-        throw new UnsupportedOperationException("this responder cannot upgrade to WebSocket");
-    }
+    WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener);
 
     /** The body of a streamed response, as returned by {@link HttpResponder#stream}. */
     @ProviderType
@@ -111,12 +100,9 @@ public interface HttpResponder {
         }
 
         /**
-         * Runs a task on the connection's event loop, where writing needs no switch of threads. Without an event loop,
-         * the task runs on the calling thread. It must not block.
+         * Runs a task on the connection's event loop, where writing needs no switch of threads. It must not block.
          */
-        default void execute(Runnable task) {
-            task.run();
-        }
+        void execute(Runnable task);
 
         /** Runs a task once, when the connection can accept more data or has closed. */
         void onWritable(Runnable task);

@@ -30,9 +30,7 @@ public interface WebSocket {
      *
      * @return false if the caller should wait for {@link #onWritable} before it sends more
      */
-    default boolean sendTextFragment(byte[] utf8, boolean first, boolean last) {
-        throw new UnsupportedOperationException("this endpoint sends no fragments");
-    }
+    boolean sendTextFragment(byte[] utf8, boolean first, boolean last);
 
     /**
      * Sends a binary message.

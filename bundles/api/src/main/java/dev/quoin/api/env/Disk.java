@@ -3,7 +3,7 @@ package dev.quoin.api.env;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The file system operations of a member. They block on disk I/O, and the caller closes each file that it opens.
@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * {@link #syncDirectory(Path)} on its directory. Any thread may call these methods, but it must not be interrupted,
  * because on some platforms an interrupt during I/O closes the file.
  */
-@ProviderType
+@ConsumerType
 public interface Disk {
 
     /** Returns whether a file or directory of this name exists. */

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A file opened through a {@link Disk}. One thread at a time may use it, except that a second thread may call
  * {@link #sync()} concurrently. The methods block on disk I/O. The code that opened the file closes it.
  */
-@ProviderType
+@ConsumerType
 public interface DiskFile extends AutoCloseable {
 
     /** Returns the length of the file in bytes. */

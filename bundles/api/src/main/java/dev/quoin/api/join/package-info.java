@@ -10,9 +10,7 @@
  */
 @Export
 @NullMarked
-@Version("1.0.0")
 package dev.quoin.api.join;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -4,7 +4,7 @@ import dev.quoin.api.raft.Entry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Reads committed entries from a log's files, also while the log is written. It is thread-safe, and its methods block on
@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>A reader returns what the files hold. A provider may have changed the entries before it saved them, and an earlier
  * provider may have left the files, so a member compares the result with a checksum of its own before it uses it.
  */
-@ProviderType
+@ConsumerType
 public interface LogReader extends Closeable {
 
     /**

@@ -6,10 +6,10 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** The service that reads a write-ahead log in pieces. Any thread may call its methods. */
-@ProviderType
+@ConsumerType
 public interface LogReaders {
 
     /** Returns a reader of the log in a directory, which the caller closes. No file is opened before the first read. */

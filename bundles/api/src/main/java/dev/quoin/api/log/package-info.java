@@ -6,7 +6,7 @@
  * be read, or whose Raft does not ask for entries, sends snapshots to the followers that lag.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.log;
 

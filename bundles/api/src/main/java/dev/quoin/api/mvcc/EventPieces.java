@@ -1,13 +1,13 @@
 package dev.quoin.api.mvcc;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A batch of watch events whose encoding is too large for the heap. It is offered only to a listener that
  * {@link WatchListener#acceptsPieces accepts pieces}. That listener must neither call {@link #encoded} nor copy all
  * {@link #events}. Any thread may call these methods, and they do not block.
  */
-@ProviderType
+@ConsumerType
 public interface EventPieces extends WatchEvents {
 
     /** The size in bytes that a piece exceeds only if it has a single event. */

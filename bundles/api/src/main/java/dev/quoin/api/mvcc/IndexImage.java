@@ -2,13 +2,13 @@ package dev.quoin.api.mvcc;
 
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A serializable view of the in-memory key index at one revision. {@link MvccStores} can restore the index from it
  * without reading the stored records.
  */
-@ProviderType
+@ConsumerType
 public interface IndexImage {
 
     /**

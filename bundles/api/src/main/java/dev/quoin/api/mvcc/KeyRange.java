@@ -3,7 +3,7 @@ package dev.quoin.api.mvcc;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The keys of a range at one revision, which are read on demand. One thread at a time may read them, and reads may
@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>While the range is open, a compaction waits for a limited time before it deletes records that the range needs.
  * After that time, reading throws {@link CompactedException}.
  */
-@ProviderType
+@ConsumerType
 public interface KeyRange extends AutoCloseable {
     /**
      * Returns the store's current revision at the time the range was opened, which may differ from the requested
@@ -48,7 +48,7 @@ public interface KeyRange extends AutoCloseable {
     }
 
     /** An iterator over the key-values of a range. */
-    @ProviderType
+    @ConsumerType
     interface Cursor {
         /** The result of {@link #skip} when no key-value is left. */
         int END = -1;

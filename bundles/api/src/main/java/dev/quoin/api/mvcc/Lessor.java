@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.StoreTxn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The manager of a member's leases.
@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * leases and lets them expire. A <em>checkpoint</em> replicates a lease's remaining time, so that a new leader does not
  * restart the full time to live.
  */
-@ProviderType
+@ConsumerType
 public interface Lessor {
 
     /**

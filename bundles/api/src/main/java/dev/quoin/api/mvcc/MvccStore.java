@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A key-value store that keeps the earlier versions of each key until they are compacted.
@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Only the apply thread may call {@link #begin(StoreTxn)}, {@link #compact}, {@link #runningHash}, {@link #walk} and
  * {@link #indexImage}. Any thread may call the other methods. Reading keys and computing hashes may block on disk I/O.
  */
-@ProviderType
+@ConsumerType
 public interface MvccStore extends AutoCloseable {
 
     /** Returns the current revision, which is that of the last ended transaction that changed a key. */

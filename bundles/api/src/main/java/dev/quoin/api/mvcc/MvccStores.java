@@ -5,10 +5,10 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** The service that opens an {@link MvccStore} on a {@link StateStore}. The caller closes both stores. */
-@ProviderType
+@ConsumerType
 public interface MvccStores {
 
     /**

@@ -5,13 +5,13 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A write transaction of an {@link MvccStore}. Its changes share one main revision, and become visible to readers and
  * watchers when it ends. There is no rollback. Only the apply thread may use it.
  */
-@ProviderType
+@ConsumerType
 public interface MvccTxn {
 
     /**

@@ -2,14 +2,14 @@ package dev.quoin.api.mvcc;
 
 import dev.quoin.api.backend.BackendException;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An incremental scan that verifies the records of an {@link MvccStore} against its key index. It covers the records
  * that existed when it began. It holds no snapshot between calls, and need not be closed. One thread at a time may use
  * it.
  */
-@ProviderType
+@ConsumerType
 public interface StoredWalk {
 
     /**

@@ -2,13 +2,13 @@ package dev.quoin.api.mvcc;
 
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An immutable batch of watch events. A revision is never split across batches. Watchers that receive the same events
  * may share one batch.
  */
-@ProviderType
+@ConsumerType
 public interface WatchEvents {
 
     /** Returns the store's revision when the batch was created, for the header of the watch response. */

@@ -1,11 +1,11 @@
 package dev.quoin.api.mvcc;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A set of watchers with one listener. Methods may be called from any thread, but for one stream from one at a time.
  */
-@ProviderType
+@ConsumerType
 public interface WatchStream extends AutoCloseable {
 
     /**

@@ -17,7 +17,7 @@
  * }</pre>
  */
 @Export
-@Version("1.1.0")
+@Version("1.1.1")
 @NullMarked
 package dev.quoin.api.mvcc;
 

@@ -17,12 +17,8 @@ public interface Absence {
     boolean replacing();
 
     /** Returns the components of running bundles that failed to activate, a line each with the bundle, the component and the exception's class. */
-    default List<String> failedComponents() {
-        return List.of();
-    }
+    List<String> failedComponents();
 
     /** Returns the bundles that were stopped by command and have not started since, by symbolic name. */
-    default List<String> stopped() {
-        return List.of();
-    }
+    List<String> stopped();
 }

@@ -69,30 +69,20 @@ public interface Operations {
     Optional<Operation> latest();
 
     /** Installs and starts new bundles, either all of them or none. The change persists across restarts. */
-    default Operation install(List<Path> files) throws OperationException {
-        throw new OperationException("this provider cannot install bundles", "");
-    }
+    Operation install(List<Path> files) throws OperationException;
 
     /** Uninstalls a bundle that nothing depends on. The change persists across restarts. */
-    default Operation uninstall(String bundle) throws OperationException {
-        throw new OperationException("this provider cannot uninstall bundles", "");
-    }
+    Operation uninstall(String bundle) throws OperationException;
 
     /** Returns the problems of the member's container, and those that its comparison with the cluster has found. */
     List<Problem> problems();
 
     /** Returns one line for each bad or unknown key in the configurations. */
-    default List<String> settingsProblems() {
-        return List.of();
-    }
+    List<String> settingsProblems();
 
     /** Returns a line for each component that failed to activate, with the cause, by the symbolic name of its bundle. */
-    default Map<String, List<String>> failedComponents() {
-        return Map.of();
-    }
+    Map<String, List<String>> failedComponents();
 
     /** Returns the member's request filters; empty while there is no member. */
-    default List<FilterState> filters() {
-        return List.of();
-    }
+    List<FilterState> filters();
 }

@@ -5,10 +5,8 @@
  * that serve clients use them to explain why the member is unavailable.
  */
 @Export
-@Version("1.0.3")
 @NullMarked
 package dev.quoin.api.operations;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

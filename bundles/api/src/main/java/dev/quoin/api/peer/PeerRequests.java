@@ -1,13 +1,13 @@
 package dev.quoin.api.peer;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An HTTP client for other members' peer ports, which uses the peer TLS settings. It is thread-safe, and does not
  * block.
  */
-@ProviderType
+@ConsumerType
 public interface PeerRequests {
 
     /**

@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Snapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Sends Raft messages to other members with etcd's rafthttp protocol. Unless a method says otherwise, any thread may
@@ -15,7 +15,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>A message that cannot be sent immediately is dropped, and {@link PeerReceiver#unreachable} is called. Raft
  * retransmits as needed.
  */
-@ProviderType
+@ConsumerType
 public interface PeerTransport extends AutoCloseable {
 
     /**

@@ -1,9 +1,9 @@
 package dev.quoin.api.peer;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** The service that opens a member's {@link PeerTransport}. Any thread may call it. */
-@ProviderType
+@ConsumerType
 public interface PeerTransports {
 
     /**

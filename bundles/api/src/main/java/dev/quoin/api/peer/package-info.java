@@ -13,7 +13,7 @@
  * }</pre>
  */
 @Export
-@Version("1.1.0")
+@Version("1.1.1")
 @NullMarked
 package dev.quoin.api.peer;
 

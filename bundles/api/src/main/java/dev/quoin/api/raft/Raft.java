@@ -1,7 +1,7 @@
 package dev.quoin.api.raft;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The Raft state machine of one member. It performs no I/O, starts no threads, reads no clock and never blocks. It is
@@ -15,7 +15,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>All log entries since the last {@link #compact} are kept in memory. A Ready cannot be undone, so the member must
  * stop if it fails to persist one.
  */
-@ProviderType
+@ConsumerType
 public interface Raft {
 
     /** The member ID that stands for no member, for example when no leader is known. */

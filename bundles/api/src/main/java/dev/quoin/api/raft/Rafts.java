@@ -1,13 +1,13 @@
 package dev.quoin.api.raft;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The service that creates {@link Raft} state machines and encodes configuration changes. It is stateless and
  * thread-safe.
  */
-@ProviderType
+@ConsumerType
 public interface Rafts {
 
     /**

@@ -26,7 +26,7 @@
  * Algorithm</em>, and "thesis" to Ongaro, <em>Consensus: Bridging Theory and Practice</em>.
  */
 @Export
-@Version("1.0.1")
+@Version("1.0.2")
 @NullMarked
 package dev.quoin.api.raft;
 

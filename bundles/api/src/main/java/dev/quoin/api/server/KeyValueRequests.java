@@ -30,9 +30,7 @@ public interface KeyValueRequests {
      * Reads a range in key order at one revision, as a series of chunks. Only the last chunk has a header, a count and
      * {@code more}. The receiver must close the {@link Pieces}.
      */
-    default void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
-        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
-    }
+    void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply);
 
     /** Writes one key. */
     void put(Caller caller, PutRequest request, Reply<PutResponse> reply);

@@ -50,20 +50,14 @@ public interface MaintenanceRequests {
     void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply);
 
     /** Validates, enables or cancels a downgrade of the cluster; from level 3.5 on. */
-    default void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
-        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
-    }
+    void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply);
 
     /**
      * Reads the committed log entries that follow the last one that the caller has, for a continuous backup. It does
      * not wait for new entries.
      */
-    default void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
-        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
-    }
+    void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply);
 
     /** Returns the storage version that a snapshot taken now records, such as {@code 3.6.0}; the empty string below 3.6. */
-    default String snapshotVersion() {
-        return "";
-    }
+    String snapshotVersion();
 }

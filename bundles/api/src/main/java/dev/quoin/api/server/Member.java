@@ -50,17 +50,13 @@ public interface Member {
      * Returns whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
      * Before that its state may be older than what it has acknowledged, so it refuses every request. A member that is apart from its cluster returns true too, but serves only its status, a snapshot and a login.
      */
-    default boolean serving() {
-        return true;
-    }
+    boolean serving();
 
     /**
      * Returns what a starting member waits for, such as {@link #WAITING_FOR_LEADER}. It is empty if the member serves, has failed or is
      * stopping: requests do not wait for it then. A member that is apart from its cluster returns the reason, and requests do not wait for it either.
      */
-    default String waitingFor() {
-        return "";
-    }
+    String waitingFor();
 
     /** Returns a response header with the cluster ID, the member ID, the Raft term and the store's revision. */
     ResponseHeader header();
@@ -84,14 +80,10 @@ public interface Member {
     MaintenanceRequests maintenance();
 
     /** Returns the Auth service, which manages users, roles and tokens. */
-    default AuthRequests auth() {
-        return AuthRequests.STOPPED;
-    }
+    AuthRequests auth();
 
     /** Returns the user of a caller that has just been authorised or denied; empty if there is none, or authentication is disabled. */
-    default String user(Caller caller) {
-        return "";
-    }
+    String user(Caller caller);
 
     /**
      * Returns the milliseconds until the login of a caller that has just been authorised expires, at which time its
@@ -99,9 +91,7 @@ public interface Member {
      * {@code Authenticator}. Such a login can end early, for example when its user is deleted, and the result is then 0.
      * An open stream should therefore ask again every second.
      */
-    default long loginMillisLeft(Caller caller) {
-        return Long.MAX_VALUE;
-    }
+    long loginMillisLeft(Caller caller);
 
     /**
      * Returns whether only root may write the keys under {@code RequestFilter.SETTINGS_PREFIX}. That is so if the role
@@ -110,35 +100,25 @@ public interface Member {
      *
      * @throws MemberException while the member is not serving
      */
-    default boolean filterSettingsReserved() throws MemberException {
-        throw new MemberException(EtcdError.STOPPED);
-    }
+    boolean filterSettingsReserved() throws MemberException;
 
     /** Returns the request filters that are registered, expected or required, sorted by bundle and then by name. */
-    default List<FilterState> filters() {
-        return List.of();
-    }
+    List<FilterState> filters();
 
     /** Returns the service for the v2 store, or empty while the member is not {@link #serving}. */
-    default Optional<V2Requests> v2() {
-        return Optional.empty();
-    }
+    Optional<V2Requests> v2();
 
     /** Returns the level whose formats and defaults apply. At {@code --compatibility-level 3.3} that is 3.4. */
     CompatibilityLevel level();
 
     /** Returns the etcd version that this member announces, such as {@code 3.3.15} or {@code 3.5.33}. */
-    default String announcedVersion() {
-        return level().announced();
-    }
+    String announcedVersion();
 
     /**
      * Returns the duration in milliseconds above which a unary request is logged as slow
      * ({@code --warning-unary-request-duration}).
      */
-    default long warningUnaryMillis() {
-        return 300;
-    }
+    long warningUnaryMillis();
 
     /**
      * Transfers leadership to another voting member, if this member is the leader and can reach one. Call it before
@@ -147,5 +127,5 @@ public interface Member {
      * <p>This method blocks until another member leads, for at most two election timeouts, so do not call it on an
      * event loop. It returns at once if there is nothing to transfer.
      */
-    default void handOver() {}
+    void handOver();
 }

@@ -37,9 +37,7 @@ public interface V2Requests {
     long treeBytes();
 
     /** Returns what a request would add to {@link #treeBytes()}; 0 or less if it adds nothing. */
-    default long treeGrowth(Request request) {
-        return request.getValBytes().size();
-    }
+    long treeGrowth(Request request);
 
     /** Returns the operation counts, as the JSON of {@code /v2/stats/store}. */
     byte[] storeStatistics();

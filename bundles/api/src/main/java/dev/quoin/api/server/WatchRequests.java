@@ -26,13 +26,7 @@ public interface WatchRequests {
      *
      * @param reply takes the request if it is permitted; usually on the calling thread
      */
-    default void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
-        if (mayWatch(caller, request)) {
-            reply.done(request);
-        } else {
-            reply.failed(new MemberException(EtcdError.PERMISSION_DENIED));
-        }
-    }
+    void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply);
 
     /**
      * Checks a watcher as {@link #authorize} does, and counts it against its user's limit until it ends. If the watcher
@@ -40,13 +34,9 @@ public interface WatchRequests {
      *
      * @param stream the stream, returned by {@link #open}, on which the watcher will be created
      */
-    default void authorizeCounted(
-            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
-        authorize(caller, request, reply);
-    }
+    void authorizeCounted(
+            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply);
 
     /** Returns how many counted watchers a user has on this member; 0 while it is not serving. */
-    default int countOf(String user) {
-        return 0;
-    }
+    int countOf(String user);
 }

@@ -1,9 +1,7 @@
 /** The result of checking Quoin's configurations. Provided by {@code settings}; used by status and health pages. */
 @Export
-@Version("1.0.0")
 @NullMarked
 package dev.quoin.api.settings;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

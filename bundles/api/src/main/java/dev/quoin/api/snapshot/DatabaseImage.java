@@ -3,13 +3,13 @@ package dev.quoin.api.snapshot;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A store snapshot that is ready to be written as a bbolt file. While the snapshot is open, the image can be written
  * any number of times, and yields the same bytes each time.
  */
-@ProviderType
+@ConsumerType
 public interface DatabaseImage {
 
     /** Returns the length of the file in bytes, which is a multiple of the page size. */

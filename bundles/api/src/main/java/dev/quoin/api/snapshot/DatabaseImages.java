@@ -3,13 +3,13 @@ package dev.quoin.api.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The service that reads and writes bbolt files, the format of backups and of the databases that etcd members exchange.
  * Any thread may call its methods, which block on disk I/O.
  */
-@ProviderType
+@ConsumerType
 public interface DatabaseImages {
 
     /**

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The service that reads and writes etcd's {@code .snap} files. Each file holds the v2 store and Raft's metadata at one
  * log index. The methods block on disk I/O.
  */
-@ProviderType
+@ConsumerType
 public interface SnapshotFiles {
 
     /** Writes a snapshot to a file, and syncs both the file and its directory. */

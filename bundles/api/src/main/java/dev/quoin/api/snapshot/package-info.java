@@ -14,7 +14,7 @@
  * }</pre>
  */
 @Export
-@Version("1.0.2")
+@Version("1.0.3")
 @NullMarked
 package dev.quoin.api.snapshot;
 

@@ -1,9 +1,7 @@
 /** What a member runs, as it is compared with the other members of its cluster. Any bundle may add to it. */
 @Export
-@Version("1.0.0")
 @NullMarked
 package dev.quoin.api.status;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -3,7 +3,7 @@ package dev.quoin.api.v2store;
 import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.StoredBytes;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The v2 store, a tree of directories and keys in memory. Only the apply thread may write to it, and any thread may
@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>A byte of a path or value that is not valid UTF-8 is represented by the unpaired surrogate U+DC00 plus that byte.
  */
-@ProviderType
+@ConsumerType
 public interface V2Store {
 
     /** Returns the index of the last change. Each change increases it by one. */

@@ -2,10 +2,10 @@ package dev.quoin.api.v2store;
 
 import dev.quoin.api.env.StoredBytes;
 import java.io.IOException;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** The service that creates and restores {@link V2Store} instances. */
-@ProviderType
+@ConsumerType
 public interface V2Stores {
 
     /** Returns a new tree with etcd's root directories ({@code /0} for the cluster, {@code /1} for users' keys). */

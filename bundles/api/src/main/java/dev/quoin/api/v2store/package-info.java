@@ -12,7 +12,7 @@
  * }</pre>
  */
 @Export
-@Version("1.1.0")
+@Version("1.1.1")
 @NullMarked
 package dev.quoin.api.v2store;
 

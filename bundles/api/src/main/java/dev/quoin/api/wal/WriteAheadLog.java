@@ -4,13 +4,13 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An open write-ahead log. One thread owns it, and its writes block on disk I/O. After a write has thrown an exception,
  * it is unknown which records are durable, and the log may only be closed.
  */
-@ProviderType
+@ConsumerType
 public interface WriteAheadLog extends AutoCloseable {
 
     /**

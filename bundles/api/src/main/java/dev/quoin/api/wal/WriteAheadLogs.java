@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The service that creates, opens and repairs write-ahead logs. Any thread may call its methods, which block on disk
  * I/O. The caller closes each log that it creates or opens.
  */
-@ProviderType
+@ConsumerType
 public interface WriteAheadLogs {
 
     /** Returns whether the directory holds a log. */

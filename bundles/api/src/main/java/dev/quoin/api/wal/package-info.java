@@ -13,7 +13,7 @@
  * }</pre>
  */
 @Export
-@Version("1.0.1")
+@Version("1.0.2")
 @NullMarked
 package dev.quoin.api.wal;
 

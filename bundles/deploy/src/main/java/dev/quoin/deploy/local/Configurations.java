@@ -1,6 +1,6 @@
 package dev.quoin.deploy.local;
 
-import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.trial.Secrets;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -164,7 +164,7 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             services.await(delivered, services.stepTimeout);
         } catch (IOException e) {
             String hanging =
-                    services.guards().map(GuardedChanges::interruptPlugins).orElse("");
+                    services.guards().map(ManagedBundles::interruptPlugins).orElse("");
             throw hanging.isEmpty() ? e : new IOException(hanging, e);
         } finally {
             registration.unregister();

@@ -10,7 +10,6 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallWatch;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -82,10 +81,6 @@ public final class FrameworkInstallation implements Installation {
         return runner.idle();
     }
 
-    private GuardedChanges guards() throws DeployException {
-        return OperationRunner.guards(present());
-    }
-
     @Override
     public String process() {
         return context.getProperty(Constants.FRAMEWORK_UUID);
@@ -93,7 +88,7 @@ public final class FrameworkInstallation implements Installation {
 
     @Override
     public String stuck() {
-        return services.guards().map(GuardedChanges::stuck).orElse("");
+        return services.guards().map(ManagedBundles::stuck).orElse("");
     }
 
     @Override
@@ -115,7 +110,7 @@ public final class FrameworkInstallation implements Installation {
             }
         }
         try {
-            guards().setFallback(files, engine);
+            present().setFallback(files, engine);
         } catch (OperationException e) {
             throw new DeployException(e.reason(), e);
         }
@@ -123,12 +118,12 @@ public final class FrameworkInstallation implements Installation {
 
     @Override
     public Map<String, Set<String>> readers() throws DeployException {
-        return guards().configurationPids();
+        return present().configurationPids();
     }
 
     @Override
     public Set<String> withDependents(Set<String> bundles) throws DeployException {
-        Set<String> all = new TreeSet<>(guards().withDependents(bundles));
+        Set<String> all = new TreeSet<>(present().withDependents(bundles));
         for (String bundle : bundles) {
             if (restartsMember(bundle)) {
                 // The member's own requests are counted where they arrive.
@@ -140,7 +135,7 @@ public final class FrameworkInstallation implements Installation {
 
     @Override
     public boolean restartsMember(String bundle) throws DeployException {
-        return guards().restartsMember(bundle);
+        return present().restartsMember(bundle);
     }
 
     @Override
@@ -262,7 +257,7 @@ public final class FrameworkInstallation implements Installation {
         if (!inventory().engine().equals(engine)) {
             runner.run(
                     Change.of(Change.Kind.SWITCH, engine),
-                    managed -> OperationRunner.guards(managed).switchBackend(engine, time, calls),
+                    managed -> managed.switchBackend(engine, time, calls),
                     abandoned,
                     progress);
         }
@@ -382,7 +377,7 @@ public final class FrameworkInstallation implements Installation {
                 since = System.nanoTime();
             } else if (System.nanoTime() - since > services.stepTimeout.toNanos()) {
                 // A component may hang on a thread of SCR or of the member.
-                String hanging = guards().interruptPlugins();
+                String hanging = present().interruptPlugins();
                 throw new DeployException(hanging.isEmpty() ? problem : hanging);
             }
             services.pause(SETTLING_POLL_MILLIS);

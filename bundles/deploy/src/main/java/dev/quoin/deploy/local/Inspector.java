@@ -4,7 +4,7 @@ import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operations;
-import dev.quoin.api.trial.GuardedChanges;
+import dev.quoin.api.trial.CallCounters;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -58,7 +58,7 @@ public record Inspector(
                     originals,
                     state.intent().open() ? List.of() : differences(inventory, running),
                     notes,
-                    services.guards().map(GuardedChanges::failures).orElse(List.of()));
+                    services.guards().map(ManagedBundles::failures).orElse(List.of()));
         } catch (DeployException e) {
             return new Inspection("", Map.of(), List.of(e.reason()), List.of(), List.of());
         }
@@ -124,7 +124,7 @@ public record Inspector(
 
         boolean mayBringEngine = false;
         for (Artifact bundle : inventory.applicable(content)) {
-            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, GuardedChanges.class)) {
+            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, CallCounters.class)) {
                 throw new DeployException(bundle.label()
                         + " is of an earlier release, with which this member could not follow deployments");
             }

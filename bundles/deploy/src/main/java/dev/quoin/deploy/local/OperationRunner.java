@@ -5,7 +5,6 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.operations.Step;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.plan.Change;
@@ -48,7 +47,7 @@ record OperationRunner(Services services, JarStore jars) {
         while (true) {
             ManagedBundles present = present();
             boolean busy = isBusy(present.operations());
-            String stuck = services.guards().map(GuardedChanges::stuck).orElse("");
+            String stuck = services.guards().map(ManagedBundles::stuck).orElse("");
             if (!stuck.isEmpty()) {
                 throw new DeployException(stuck);
             } else if (!busy) {
@@ -56,13 +55,6 @@ record OperationRunner(Services services, JarStore jars) {
             }
             services.pause();
         }
-    }
-
-    static GuardedChanges guards(ManagedBundles managed) throws DeployException {
-        if (managed instanceof GuardedChanges guards) {
-            return guards;
-        }
-        throw new DeployException("the bundle operations is of an earlier release than the bundle deploy; revert it");
     }
 
     static boolean isBusy(Operations operations) {

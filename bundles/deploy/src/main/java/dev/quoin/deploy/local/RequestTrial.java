@@ -2,11 +2,11 @@ package dev.quoin.deploy.local;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
 import dev.quoin.api.trial.CallWatch;
 import dev.quoin.api.trial.FilterTrial;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.api.trial.Secrets;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sample;
@@ -37,7 +37,7 @@ record RequestTrial(BundleContext context, Services services) implements CallCou
 
     @Override
     public List<CallCounter> counters() {
-        return services.guards().map(GuardedChanges::counters).orElse(List.of());
+        return services.guards().map(ManagedBundles::counters).orElse(List.of());
     }
 
     void check(Sample sample) throws DeployException {

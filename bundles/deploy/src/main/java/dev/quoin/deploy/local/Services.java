@@ -3,7 +3,6 @@ package dev.quoin.deploy.local;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Trial;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,8 +55,8 @@ public final class Services {
     }
 
     /** Returns the guards of the bundle {@code operations}, while that runs. */
-    Optional<GuardedChanges> guards() {
-        return bundles.get() instanceof GuardedChanges present ? Optional.of(present) : Optional.empty();
+    Optional<ManagedBundles> guards() {
+        return Optional.ofNullable(bundles.get());
     }
 
     /** Ends all waits. No thread is interrupted, because one may be reading from the storage engine. */

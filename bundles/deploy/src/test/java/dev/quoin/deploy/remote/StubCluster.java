@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpResponder.HttpBody;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.peer.PeerRequest;
@@ -21,7 +20,6 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.V2Requests;
-import dev.quoin.api.trial.GuardedChanges;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Outcome;
@@ -38,6 +36,7 @@ import dev.quoin.deploy.rollout.Documents;
 import dev.quoin.deploy.rollout.LocalState;
 import dev.quoin.deploy.rollout.StateStore;
 import dev.quoin.deploy.rollout.Trust;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -127,7 +126,7 @@ final class StubCluster {
         request.headers().forEach((name, value) -> headers.put(name, List.of(value)));
         node.pages.handle(
                 new HttpRequest(request.method(), target[0], query, headers, request.body(), "peer", "", ""),
-                new HttpResponder() {
+                new FakeResponder() {
                     @Override
                     public void respond(int status, Map<String, String> fields, byte[] body) {
                         response.complete(new PeerResponse(status, fields, body));
@@ -146,7 +145,7 @@ final class StubCluster {
     private static <T> T stub(Class<T> type, Map<String, Function<Object[], Object>> methods) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
-                type == ManagedBundles.class ? new Class<?>[] {type, GuardedChanges.class} : new Class<?>[] {type},
+                new Class<?>[] {type},
                 (proxy, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method::toString)
                         .apply(arguments)));
     }

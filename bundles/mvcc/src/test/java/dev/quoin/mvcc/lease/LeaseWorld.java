@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccTxn;
+import dev.quoin.itests.support.fake.FakeTxn;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What a lease table stands on: a clock that is turned by hand, a bucket that is a map, keys that are only deleted. */
-final class LeaseWorld implements Clock, StoreTxn {
+final class LeaseWorld implements Clock, FakeTxn {
 
     /** The bucket {@code lease}. */
     final Map<ByteString, ByteString> stored = new TreeMap<>(ByteString.unsignedLexicographicalComparator());

@@ -3,12 +3,12 @@ package dev.quoin.proxy.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.client.Client;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -66,7 +66,7 @@ final class HealthHandlerTest {
         CompletableFuture<Integer> result = new CompletableFuture<>();
         health.handle(
                 new HttpRequest("GET", "/health", Map.of(), Map.of(), new byte[0], "client", "", ""),
-                new HttpResponder() {
+                new FakeResponder() {
                     @Override
                     public void respond(int status, Map<String, String> headers, byte[] body) {
                         result.complete(status);

@@ -10,6 +10,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.ClientTls;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.proxy.host.Network;
 import dev.quoin.proxy.http.HttpBackends;
 import java.io.BufferedReader;
@@ -269,7 +270,7 @@ final class ReverseProxyTest {
         assertThat(answer.result.join()).isEqualTo("aborted");
     }
 
-    private static final class Response implements HttpResponder, HttpResponder.HttpBody {
+    private static final class Response implements FakeResponder, HttpResponder.HttpBody {
         final CompletableFuture<String> result = new CompletableFuture<>();
         final CompletableFuture<Runnable> resume = new CompletableFuture<>();
         final AtomicLong streamed = new AtomicLong();
@@ -326,6 +327,11 @@ final class ReverseProxyTest {
         @Override
         public void end() {
             result.complete("streamed " + streamed.get());
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.quoin.server.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.itests.support.fake.FakeTxn;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
@@ -98,7 +98,7 @@ class AlarmsTest {
         return alarms.apply(new Recording(), request).build();
     }
 
-    private final class Recording implements StoreTxn {
+    private final class Recording implements FakeTxn {
         @Override
         public void put(Bucket bucket, byte[] key, byte[] value) {
             writes.add("put " + bucket);

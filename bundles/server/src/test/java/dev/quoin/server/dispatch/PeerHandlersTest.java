@@ -3,11 +3,11 @@ package dev.quoin.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.env.fixture.RecordingMeters;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.fixture.FakeMembers;
@@ -293,7 +293,7 @@ class PeerHandlersTest {
     }
 
     /** An answer as {@code status type cluster}, {@code Allow} where there is one, and the body. */
-    private static final class Recorded implements HttpResponder {
+    private static final class Recorded implements FakeResponder {
         private String answer = "";
 
         @Override

@@ -3,14 +3,17 @@ package dev.quoin.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
+<<<<<<< HEAD
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.Problem.Code;
+=======
+import dev.quoin.itests.support.fake.FakeResponder;
+>>>>>>> bfab661d9 (api: promise what the manual names, and make the other packages inner seams)
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -274,7 +277,7 @@ class ProbeHandlerTest {
         if (!ProbeHandler.handles(request)) {
             return "";
         }
-        page.handle(request, new HttpResponder() {
+        page.handle(request, new FakeResponder() {
             @Override
             public void respond(int status, Map<String, String> headers, byte[] body) {
                 answer.append(status).append(' ').append(new String(body, StandardCharsets.UTF_8));

@@ -11,6 +11,7 @@ import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
@@ -96,7 +97,7 @@ class MemoryLimitTest {
         }
     }
 
-    private final class Connection implements HttpResponder, HttpResponder.HttpBody {
+    private final class Connection implements FakeResponder, HttpResponder.HttpBody {
         private final String target;
 
         Connection(String target) {
@@ -145,5 +146,10 @@ class MemoryLimitTest {
 
         @Override
         public void end() {}
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
     }
 }

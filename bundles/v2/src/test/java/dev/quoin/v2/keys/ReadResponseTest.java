@@ -9,6 +9,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
+import dev.quoin.itests.support.fake.FakeResponder;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.store.KeyStore;
 import java.io.ByteArrayOutputStream;
@@ -116,7 +117,7 @@ class ReadResponseTest {
         return response;
     }
 
-    private static final class Response implements HttpResponder, HttpResponder.HttpBody {
+    private static final class Response implements FakeResponder, HttpResponder.HttpBody {
         private final MemoryBudget budget;
         private final ByteArrayOutputStream body = new ByteArrayOutputStream();
         private int status;
@@ -162,6 +163,11 @@ class ReadResponseTest {
         @Override
         public void end() {
             ended = true;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
         }
     }
 }

@@ -23,6 +23,8 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -30,12 +32,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * bnd's baseline check: each exported package has the semantic version that its changes since the last release call for. The baseline
+ * bnd's baseline check: each promised package has the semantic version that its changes since the last release call for. The baseline
  * is bnd's description of that release's API, so the check needs no repository. {@code -Dbaseline} records it anew if the check passes.
  */
 final class BaselineTest {
     private static final Path BASELINES = Path.of("testdata/baseline");
     private static final String PACKAGE = "dev.quoin.api.filter";
+    private static final String PROVIDER_TYPE = "org.osgi.annotation.versioning.ProviderType";
 
     private final DiffPluginImpl differ = new DiffPluginImpl();
 
@@ -47,8 +50,14 @@ final class BaselineTest {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
             Tree.Data released = new JSONCodec().dec().from(in).get(Tree.Data.class);
             assertThat(child(released, Type.API).children).isNotEmpty();
-            removeProtocDetails(built);
-            removeProtocDetails(released);
+            Set<String> providerTypes = types(built)
+                    .filter(type -> Arrays.stream(type.children).anyMatch(part -> part.name.equals(PROVIDER_TYPE)))
+                    .map(type -> type.name)
+                    .collect(Collectors.toSet());
+            for (Tree.Data bundle : List.of(built, released)) {
+                removeProtocDetails(bundle);
+                ignoreDefaults(bundle, providerTypes);
+            }
             assertThat(mismatches(built, released)).isEmpty();
         }
         if (System.getProperty("baseline") != null) {
@@ -78,8 +87,7 @@ final class BaselineTest {
         List<String> built = new ArrayList<>();
         for (String name : List.of("api", "client", "embedded", "junit", "exam")) {
             BuiltBundle bundle = BuiltBundle.of(name);
-            Set<String> exported =
-                    name.equals("api") ? bundle.header("Export-Package").keySet() : Set.of(bundle.rootPackage());
+            Set<String> exported = name.equals("api") ? ApiLine.built().promised() : Set.of(bundle.rootPackage());
             built.addAll(RecordComponents.of(bundle.classes(), exported::contains));
         }
         Path file = BASELINES.resolve("records.txt");
@@ -107,6 +115,19 @@ final class BaselineTest {
         }
     }
 
+    /** Only Quoin implements a {@code ProviderType}, so it is no promise that one of its methods has a default. */
+    private static void ignoreDefaults(Tree.Data bundle, Set<String> providerTypes) {
+        types(bundle)
+                .filter(type -> providerTypes.contains(type.name))
+                .flatMap(type -> Arrays.stream(type.children))
+                .filter(member -> member.type == Type.METHOD)
+                .forEach(method -> keep(method, part -> !part.name.equals("abstract")));
+    }
+
+    private static Stream<Tree.Data> types(Tree.Data bundle) {
+        return Arrays.stream(child(bundle, Type.API).children).flatMap(exported -> Arrays.stream(exported.children));
+    }
+
     @Test
     void aNewTypeNeedsANewMinorVersionAndARemovedOneANewMajorVersion() throws Exception {
         Tree.Data whole = describe("api");
@@ -124,12 +145,16 @@ final class BaselineTest {
         assertThat(mismatches(reduced, whole)).singleElement().asString().endsWith("needs 2.0.0");
     }
 
-    /** Without the resources, which promise nothing. The root's comment is the header {@code Export-Package}. */
+    /** Without the resources and the inner packages, which promise nothing. The root's comment is the header {@code Export-Package}. */
     private Tree.Data describe(String name) throws Exception {
         try (Jar jar = new Jar(BuiltBundle.of(name).classes().toFile())) {
             Tree.Data bundle = differ.tree(jar).serialize();
             keep(bundle, part -> part.type != Type.RESOURCES);
-            bundle.comment = BuiltBundle.of(name).text("Export-Package");
+            Set<String> promised = ApiLine.built().promised();
+            keep(child(bundle, Type.API), exported -> promised.contains(exported.name));
+            Parameters exports = BuiltBundle.of(name).header("Export-Package");
+            exports.keySet().retainAll(promised);
+            bundle.comment = exports.toString();
             return bundle;
         }
     }

@@ -11,15 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The API as it was reviewed last: a change of it is a changed file. */
+/** The promised packages as they were reviewed last: a change of one is a changed file. */
 final class ContractTest {
     private static final Path GOLDEN = Path.of("testdata/api");
 
     static List<String> packages() throws IOException {
-        return BuiltBundle.of("api").header("Export-Package").keySet().stream()
-                // bnd marks the export of a package under an earlier version with a tilde.
-                .filter(name -> !name.endsWith("~"))
-                .sorted()
+        return ApiLine.built().promised().stream()
+                .filter(name -> name.startsWith("dev.quoin.api."))
                 .toList();
     }
 

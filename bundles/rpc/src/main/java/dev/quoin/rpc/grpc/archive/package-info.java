@@ -1,9 +1,7 @@
 /** Generated from the proto package dev.quoin.archive.v1: the stubs of the archive service. */
 @Export
 @NullMarked
-@Version("1.0.0")
 package dev.quoin.rpc.grpc.archive;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;
