@@ -134,9 +134,6 @@ public final class OperationsComponent {
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-<<<<<<< HEAD
-    void bindProblems(MemberProblems problems) {
-=======
     void bindGated(GatedMember gated) {
         tracker.bind(gated);
     }
@@ -146,8 +143,7 @@ public final class OperationsComponent {
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindProblems(StatusProblems problems) {
->>>>>>> bfab661d9 (api: promise what the manual names, and make the other packages inner seams)
+    void bindProblems(MemberProblems problems) {
         tracker.bind(problems);
     }
 

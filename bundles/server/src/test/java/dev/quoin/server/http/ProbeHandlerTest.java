@@ -8,12 +8,9 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
-<<<<<<< HEAD
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.Problem.Code;
-=======
 import dev.quoin.itests.support.fake.FakeResponder;
->>>>>>> bfab661d9 (api: promise what the manual names, and make the other packages inner seams)
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
