@@ -16,12 +16,10 @@ import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
 import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
+import dev.quoin.launcher.update.InterruptedChanges;
 import dev.quoin.launcher.update.PluginAdvice;
 import dev.quoin.launcher.update.Updates;
-import dev.quoin.os.FailureText;
-import dev.quoin.settings.update.FallbackJars;
 import java.io.File;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -228,7 +226,10 @@ public final class ServerFramework {
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
-            restoreFallback();
+            if (updatesDirectory != null) {
+                InterruptedChanges.settle(
+                        Path.of(updatesDirectory).resolve("..").normalize(), warnings);
+            }
             Updates updates = new Updates(updatesDirectory, warnings);
             List<Bundle> own = new ArrayList<>();
             for (BundleEntry entry : bundles) {
@@ -265,24 +266,6 @@ public final class ServerFramework {
             throw new IllegalStateException(e);
         } catch (BundleException e) {
             throw new Refusal(Form.FATAL, "the OSGi framework does not start: " + e.getMessage());
-        }
-    }
-
-    private void restoreFallback() throws Refusal {
-        Path data = updatesDirectory == null ? null : Path.of(updatesDirectory).getParent();
-        if (data == null) {
-            return;
-        }
-        FallbackJars fallback = new FallbackJars(data);
-        try {
-            if (fallback.restore()) {
-                warnings.accept("the process ended during a deployment, so the member starts with its earlier bundles");
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            throw new Refusal(
-                    Form.FATAL,
-                    "cannot restore the bundles from before an unfinished deployment: " + FailureText.of(e)
-                            + "; correct that, or delete " + fallback.file() + " to start with the present bundles");
         }
     }
 

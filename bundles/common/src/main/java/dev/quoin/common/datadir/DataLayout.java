@@ -11,6 +11,18 @@ public final class DataLayout {
     /** Where {@link #MEMBER} is moved when the member joins anew. */
     public static final String SET_ASIDE = MEMBER + ".set-aside";
 
+    /** Where a tool builds the directory that is to become {@link #MEMBER}. */
+    public static final String MEMBER_PART = MEMBER + ".part";
+
+    /** The journal of a tool that puts a new {@link #MEMBER} and its WAL in place. The member finishes it at its start. */
+    public static final String MEMBER_JOURNAL = MEMBER + ".journal";
+
+    /** The journal of an install or uninstall of bundles. The launcher finishes it before it installs a bundle. */
+    public static final String BUNDLES_JOURNAL = "quoin.journal";
+
+    /** Follows a bundle's name in that of the empty file in {@link #SNAP} which makes the member wait for that provider. */
+    public static final String REQUIRED_SUFFIX = ".required";
+
     /** Where a rebuild keeps the data that it replaces. The index of the fetched database follows, in decimal digits. */
     public static final String BEFORE_REBUILD = MEMBER + ".before-rebuild-";
 

@@ -113,9 +113,7 @@ public final class BundleInstall {
             overrides.remove(bundle);
         }
         check.tryInstalled(installed, operation.policy());
-        for (CandidateJar jar : jars) {
-            added.keep(jar);
-        }
+        added.keep(jars);
     }
 
     private List<CandidateJar> read(List<Path> files) throws OperationException {
@@ -231,7 +229,7 @@ public final class BundleInstall {
         }
         try {
             if (added.contains(bundle)) {
-                added.remove(bundle);
+                added.discard(bundle);
             }
             bundle.uninstall();
         } catch (BundleException | OperationException e) {

@@ -86,8 +86,7 @@ public final class BundleUninstall {
     }
 
     private void remove(Bundle target) throws OperationException {
-        added.remove(target);
-        overrides.remove(target);
+        added.uninstall(target, overrides.place(target));
         try {
             target.uninstall();
         } catch (BundleException e) {
