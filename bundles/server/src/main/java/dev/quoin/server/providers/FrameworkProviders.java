@@ -32,6 +32,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 public final class FrameworkProviders implements Providers, AutoCloseable {
     private final BundleContext context;
     private final Bundle framework;
+    private final ServiceComponentRuntime runtime;
     private final Registrations registrations;
     private final Rebinder rebinder;
     private final ProviderHooks hooks;
@@ -42,6 +43,7 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
 
     public FrameworkProviders(BundleContext context, ServiceComponentRuntime runtime, BooleanSupplier bundlesStarted) {
         this.context = context;
+        this.runtime = runtime;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
         ActivatorWrappers wrappers = new ActivatorWrappers(registrations);
@@ -140,12 +142,25 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     }
 
     private static boolean declaresCoreService(Bundle bundle) {
+        return servicesInManifest(bundle)
+                .flatMap(type -> CoreService.ofType(type).stream())
+                .anyMatch(service -> !service.ownBundle().equals(bundle.getSymbolicName()));
+    }
+
+    private static Stream<String> servicesInManifest(Bundle bundle) {
         return Stream.ofNullable(bundle.adapt(BundleRevision.class))
                 .flatMap(revision -> revision.getDeclaredCapabilities("osgi.service").stream())
                 .map(capability -> capability.getAttributes().get(Constants.OBJECTCLASS))
                 .flatMap(types -> types instanceof Collection<?> many ? many.stream() : Stream.of(types))
-                .flatMap(type -> CoreService.ofType(String.valueOf(type)).stream())
-                .anyMatch(service -> !service.ownBundle().equals(bundle.getSymbolicName()));
+                .map(String::valueOf);
+    }
+
+    /** Returns the services of an active bundle's manifest and components, whether or not they are registered. */
+    private Stream<String> declaredServices(Bundle bundle) {
+        return Stream.concat(
+                servicesInManifest(bundle),
+                runtime.getComponentDescriptionDTOs(bundle).stream()
+                        .flatMap(component -> Stream.of(component.serviceInterfaces)));
     }
 
     private final class View implements ProviderGuard.Framework {
@@ -175,6 +190,19 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         @Override
         public boolean isInstalled(String name) {
             return installed().anyMatch(bundle -> Registrations.name(bundle).equals(name));
+        }
+
+        @Override
+        public boolean isDropped(ThirdParty provider) {
+            List<Bundle> versions = installed()
+                    .filter(bundle -> Registrations.name(bundle).equals(provider.bundle()))
+                    .toList();
+            return !versions.isEmpty()
+                    && versions.stream()
+                            .allMatch(bundle -> bundle.getState() == Bundle.ACTIVE
+                                    && !bundle.getVersion().toString().equals(provider.version())
+                                    && declaredServices(bundle)
+                                            .noneMatch(provider.service().type()::equals));
         }
 
         private Stream<Bundle> installed() {

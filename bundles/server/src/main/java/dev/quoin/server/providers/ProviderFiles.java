@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ProviderFiles(Path snap) {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderFiles.class);
-    private static final String REQUIRED = ".required";
+    private static final String REQUIRED = DataLayout.REQUIRED_SUFFIX;
     private static final int BYTES_MAX = 1 << 20;
 
     Path record() {

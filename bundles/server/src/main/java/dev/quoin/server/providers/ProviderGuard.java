@@ -40,6 +40,11 @@ public final class ProviderGuard {
         default boolean isInstalled(String bundle) {
             return true;
         }
+
+        /** Returns whether a provider's bundle runs in another version, which does not declare that service. */
+        default boolean isDropped(ThirdParty provider) {
+            return false;
+        }
     }
 
     private final Framework framework;
@@ -83,12 +88,19 @@ public final class ProviderGuard {
         if (required.isEmpty()) {
             return "";
         }
-        List<ThirdParty> last = present.read().orElse(ProviderRecord.NONE).last();
+        ProviderRecord record = present.read().orElse(ProviderRecord.NONE);
         List<ThirdParty> now = framework.thirdParties();
+        // A process may end between the change of a jar and that of the record. So the record may be of either version.
+        if (record.onTrial() != null && now.equals(record.providers())) {
+            return "";
+        }
         for (String bundle : required) {
-            List<String> services = services(bundle, last);
+            List<ThirdParty> recorded = record.lastOf(bundle);
+            List<String> services = services(
+                    bundle,
+                    recorded.stream().filter(one -> !framework.isDropped(one)).toList());
             List<String> offered = services(bundle, now);
-            if (offered.isEmpty() || !offered.containsAll(services)) {
+            if ((recorded.isEmpty() && offered.isEmpty()) || !offered.containsAll(services)) {
                 return "waiting for the bundle " + bundle
                         + (services.isEmpty() ? "" : " (" + String.join(", ", services) + ")")
                         + ", with which the data was written; install and start it, or, to try without it, delete "

@@ -29,4 +29,14 @@ record ProviderRecord(
     List<ThirdParty> last() {
         return onTrial == null ? providers : onTrial;
     }
+
+    /** Returns a bundle's providers in the last run in which it had any. */
+    List<ThirdParty> lastOf(String bundle) {
+        List<ThirdParty> latest = of(bundle, last());
+        return latest.isEmpty() ? of(bundle, providers) : latest;
+    }
+
+    private static List<ThirdParty> of(String bundle, List<ThirdParty> all) {
+        return all.stream().filter(provider -> provider.bundle().equals(bundle)).toList();
+    }
 }

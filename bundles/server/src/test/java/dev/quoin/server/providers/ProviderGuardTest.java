@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ProviderGuardTest implements ProviderGuard.Framework {
     private static final ThirdParty WAL = new ThirdParty(CoreService.WAL, "com.example.wal", "1.0.0");
+    private static final ThirdParty DISK = new ThirdParty(CoreService.DISK, WAL.bundle(), WAL.version());
     private static final Holdings.State STATE = new Holdings.State(2, true, 7, 3);
 
     private final Disk disk = new LocalDisk();
@@ -40,6 +41,7 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     private List<ThirdParty> present = List.of();
     private Set<String> changing = Set.of();
     private List<String> unstarted = List.of();
+    private Set<ThirdParty> dropped = Set.of();
     private boolean installed = true;
     private DataDirectory directory;
 
@@ -61,6 +63,11 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     @Override
     public boolean isInstalled(String bundle) {
         return installed;
+    }
+
+    @Override
+    public boolean isDropped(ThirdParty provider) {
+        return dropped.contains(provider);
     }
 
     @BeforeEach
@@ -101,6 +108,42 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
         changing = Set.of();
         guard.changeEnded();
         assertThat(new ProviderFiles(directory.snap()).required()).containsExactly(WAL.bundle());
+    }
+
+    @Test
+    void aStartAfterAKillInATrialDoesNotWaitForWhatOnlyTheTrialHad() throws Exception {
+        present = List.of(WAL);
+        bootstrap();
+        present = List.of(DISK, WAL);
+        changing = Set.of(WAL.bundle());
+        restart();
+        changing = Set.of();
+        present = List.of(WAL);
+        assertThat(guard.awaited(directory)).isEmpty();
+        present = List.of();
+        assertThat(guard.awaited(directory)).contains(WAL.bundle());
+    }
+
+    @Test
+    void aServiceIsAwaitedUnlessTheInstalledVersionHasDroppedIt() throws Exception {
+        present = List.of(DISK, WAL);
+        bootstrap();
+        present = List.of();
+        dropped = Set.of(DISK);
+        assertThat(guard.awaited(directory)).contains("com.example.wal (WAL)");
+        dropped = Set.of(DISK, WAL);
+        assertThat(guard.awaited(directory)).isEmpty();
+    }
+
+    @Test
+    void aProviderWhoseUninstallWasKilledInItsTrialIsStillAwaited() throws Exception {
+        present = List.of(WAL);
+        bootstrap();
+        present = List.of();
+        changing = Set.of(WAL.bundle());
+        restart();
+        changing = Set.of();
+        assertThat(guard.awaited(directory)).contains("com.example.wal (WAL)");
     }
 
     @Test
