@@ -1,6 +1,8 @@
 package dev.quoin.server;
 
 import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.common.file.FileChange;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.providers.ProviderGuard;
 import java.io.IOException;
@@ -54,6 +56,10 @@ final class StartConditions {
      * @param step is told which provider the member waits for
      */
     boolean awaitProviders(DataDirectory directory, BooleanSupplier wanted, Consumer<String> step) throws IOException {
+        // Which providers wrote the data is known only when the data is in place.
+        if (FileChange.finish(directory.root().resolve(DataLayout.MEMBER_JOURNAL))) {
+            LOG.warn("finished the work of an interrupted etcdutl in {}", directory.root());
+        }
         String reported = "";
         while (await(ServiceRoles.BUNDLES_STARTED, wanted)) {
             String awaited = providers.awaited(directory);

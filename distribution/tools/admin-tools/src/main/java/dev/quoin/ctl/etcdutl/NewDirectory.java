@@ -8,6 +8,7 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.common.file.FileChange;
 import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,11 +16,11 @@ import java.util.Optional;
 
 /**
  * A member's directory in the making, in etcd's format. It is built as {@code member.part} within the data directory, which
- * may be a mount point, and renamed when it is durable. A WAL directory elsewhere is renamed first: no member starts on a
- * WAL without its snapshot, but one would bootstrap a new cluster on a database without a WAL.
+ * may be a mount point, and renamed when it is durable. A WAL directory elsewhere is renamed in the same {@link FileChange}, and
+ * first, for an etcd that starts in between: it refuses a WAL without its snapshot, but bootstraps on a database without a WAL.
  */
 final class NewDirectory implements AutoCloseable {
-    static final String PART = DataLayout.MEMBER + ".part";
+    static final String PART = DataLayout.MEMBER_PART;
 
     private final OfflineMember member;
     private final Disk disk;
@@ -28,8 +29,6 @@ final class NewDirectory implements AutoCloseable {
     private final boolean walInside;
     private final Path walPart;
     private final boolean existed;
-    private boolean walRenamed;
-    private boolean done;
 
     NewDirectory(OfflineMember member) {
         this.member = member;
@@ -44,6 +43,7 @@ final class NewDirectory implements AutoCloseable {
 
     /** Removes what an interrupted run has left. */
     void begin() throws IOException {
+        member.requireFinished();
         disk.delete(part);
         disk.delete(walPart);
         member.keepingOwners();
@@ -95,25 +95,22 @@ final class NewDirectory implements AutoCloseable {
     void commit() throws IOException {
         disk.syncDirectory(snapDirectory());
         disk.syncDirectory(part);
-        if (!walInside) {
-            disk.rename(walPart, wal);
-            walRenamed = true;
-            disk.syncDirectory(parent(wal));
-        }
-        disk.rename(part, member.memberDirectory());
-        done = true;
         member.restoreOwners();
-        disk.syncDirectory(member.dataDirectory());
+        FileChange change = new FileChange(member.journal());
+        if (!walInside) {
+            change.rename(walPart, wal);
+        }
+        change.rename(part, member.memberDirectory()).commit();
         if (!existed) {
             disk.syncDirectory(parent(member.dataDirectory()));
         }
     }
 
-    /** Without a {@link #commit}, removes all that was written. */
+    /** Removes all that was written and not committed. */
     @Override
     public void close() throws IOException {
-        if (!done) {
-            disk.delete(walRenamed ? wal : walPart);
+        if (!disk.exists(member.journal())) {
+            disk.delete(walPart);
             disk.delete(part);
             if (!existed && disk.list(member.dataDirectory()).isEmpty()) {
                 disk.delete(member.dataDirectory());

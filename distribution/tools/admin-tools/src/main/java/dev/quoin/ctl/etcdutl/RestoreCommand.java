@@ -4,6 +4,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.common.datadir.StoreSchema;
+import dev.quoin.common.file.FileChange;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.server.offline.NewCluster;
@@ -30,6 +31,12 @@ final class RestoreCommand extends OfflineCommand {
 
     /** In the new data directory, whose disk has room for the data. */
     private static final String SCRATCH = DataLayout.MEMBER + ".replay";
+
+    /** What an interrupted restore leaves in the data directory. */
+    private static final List<String> LEFTOVERS = List.of(
+            NewDirectory.PART,
+            SCRATCH,
+            FileChange.part(Path.of(DataLayout.MEMBER_JOURNAL)).toString());
 
     @Parameters(
             paramLabel = "FILE",
@@ -105,9 +112,8 @@ final class RestoreCommand extends OfflineCommand {
         NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
-        if (Files.isRegularFile(data)
-                || !List.of(NewDirectory.PART, SCRATCH)
-                        .containsAll(member.disk().list(data))) {
+        member.requireFinished();
+        if (Files.isRegularFile(data) || !LEFTOVERS.containsAll(member.disk().list(data))) {
             throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
         }
         if (member.disk().exists(member.walDirectory())) {

@@ -59,7 +59,7 @@ final class FileOwners {
     }
 
     private void visitFilesOfRoot(Visitor visitor) throws IOException {
-        visit(data, data.resolve(DataLayout.MEMBER)::equals, visitor);
+        visit(data, Set.of(data.resolve(DataLayout.MEMBER), data.resolve(DataLayout.MEMBER_PART))::contains, visitor);
         visit(wal, path -> true, visitor);
     }
 

@@ -14,7 +14,6 @@ import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.backend.OfflineBackend;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.ShellWords;
@@ -31,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +43,7 @@ public final class OfflineMember {
     private final Clock clock = new SystemClock();
     private final Path dataDirectory;
     private final Path walDirectory;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile @Nullable FileOwners owners;
 
     /** @param walDirectory null for {@code member/wal} in the data directory */
@@ -54,12 +55,15 @@ public final class OfflineMember {
 
     /** A directory on this machine's file system. */
     public static OfflineMember at(Path dataDirectory, @Nullable Path walDirectory) {
-        return new OfflineMember(new LocalDisk(), dataDirectory, walDirectory);
+        OwnerKeepingDisk disk = new OwnerKeepingDisk();
+        OfflineMember member = new OfflineMember(disk, dataDirectory, walDirectory);
+        disk.restoreOwnersWith(member::restoreOwners);
+        return member;
     }
 
     /**
-     * If this process is root's, the files that it creates here from now on go to the member's user when it exits, also after a failure
-     * or an interrupt. Returns this.
+     * If this process is root's, the files that it creates here from now on go to the member's user: before a rename puts them into
+     * effect, and when it exits, also after a failure or an interrupt. Returns this.
      */
     public OfflineMember keepingOwners() {
         if (FileOwners.ROOT.equals(System.getProperty("user.name"))) {
@@ -87,6 +91,7 @@ public final class OfflineMember {
 
     /** Throws if a third party's provider has written files that these providers cannot read. Returns this. */
     public OfflineMember requireReadable() throws IOException, CommandException {
+        requireFinished();
         if (disk.exists(snapDirectory().resolve(DataLayout.PROVIDERS))) {
             Optional<String> problem = files().foreignFiles(readers(), v2Stores(), running());
             if (problem.isPresent()) {
@@ -96,7 +101,23 @@ public final class OfflineMember {
         return this;
     }
 
+    /** Returns the journal of the change that puts a new member directory and WAL in place. */
+    public Path journal() {
+        return dataDirectory.resolve(DataLayout.MEMBER_JOURNAL);
+    }
+
+    /** Throws while there is a {@link #journal}. A tool does not finish it, because it may run as root on the files of another user. */
+    public void requireFinished() throws IOException {
+        if (disk.exists(journal())) {
+            throw new IOException("an interrupted etcdutl has left its complete result in " + dataDirectory
+                    + "; start the member with Quoin, which puts it in place");
+        }
+    }
+
     private void warnOfOwners(IOException cause) {
+        if (warned.getAndSet(true)) {
+            return;
+        }
         System.err.println("Warning: cannot keep the owner of the files in " + dataDirectory + " ("
                 + FailureText.of(cause) + "); give them to the member's user with: chown -R USER "
                 + ShellWords.quote(dataDirectory.toString()));

@@ -34,7 +34,7 @@ final class Rebuild {
         this.progress = progress;
         this.directory = new MemberDirectory(member);
         this.download = new Download(member.disk(), member.images(), progress);
-        this.replacement = new Replacement(options, directory, member.logs(), progress);
+        this.replacement = new Replacement(options, directory, progress);
     }
 
     /** Rebuilds the member, or replaces it if it cannot keep its ID, and returns a summary for the user. */

@@ -1,8 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.raft.HardState;
-import dev.quoin.api.wal.WriteAheadLog;
-import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.rebuild.RunningCluster.Source;
 import dev.quoin.rpc.etcdserverpb.Member;
@@ -19,12 +17,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces a member whose log is lost, or is of another history: one that went on under its id could vote twice in a term, and would have forgotten what
  * it acknowledged. The cluster gets a new member at the same peer URLs, and the directory an empty log of that member; its
  * data comes from the leader once it is started, with the flags that it always had.
+ *
+ * <p>If it is interrupted before the files are committed, the same command begins again.
  */
 final class Replacement {
 
@@ -33,13 +34,11 @@ final class Replacement {
 
     private final RebuildOptions options;
     private final MemberDirectory directory;
-    private final WriteAheadLogs logs;
     private final Consumer<String> progress;
 
-    Replacement(RebuildOptions options, MemberDirectory directory, WriteAheadLogs logs, Consumer<String> progress) {
+    Replacement(RebuildOptions options, MemberDirectory directory, Consumer<String> progress) {
         this.options = options;
         this.directory = directory;
-        this.logs = logs;
         this.progress = progress;
     }
 
@@ -60,15 +59,23 @@ final class Replacement {
                 .orElseThrow(() -> new CommandException("no other voting member is reachable and has a leader;"
                         + " start a majority of the members, and try again"));
         long deadline = System.nanoTime() + options.timeout().toNanos();
-        progress.accept(
-                "removing member " + lost.getName() + " (" + Long.toHexString(lost.getID()) + ") from the cluster");
-        withRetries(
-                deadline,
-                () -> through.access()
-                        .cluster()
-                        .memberRemove(MemberRemoveRequest.newBuilder()
-                                .setID(lost.getID())
-                                .build()));
+        directory.beginReplacement(lost);
+        for (Member listed : cluster.members()) {
+            // One without client URLs has never run, so an interrupted replacement has added it.
+            if (listed.getID() == lost.getID()
+                    || (listed.getClientURLsCount() == 0
+                            && listed.getPeerURLsList().equals(lost.getPeerURLsList()))) {
+                progress.accept("removing member " + lost.getName() + " (" + Long.toHexString(listed.getID())
+                        + ") from the cluster");
+                withRetries(
+                        deadline,
+                        () -> through.access()
+                                .cluster()
+                                .memberRemove(MemberRemoveRequest.newBuilder()
+                                        .setID(listed.getID())
+                                        .build()));
+            }
+        }
         progress.accept("adding it again at " + String.join(",", lost.getPeerURLsList()));
         long id = withRetries(
                         deadline,
@@ -79,29 +86,24 @@ final class Replacement {
                                         .build()))
                 .getMember()
                 .getID();
-        Path aside = directory.setAside(LocalDateTime.now(ZoneOffset.UTC).format(SUFFIX));
-        begin(id, cluster.id(), through.status().getRaftTerm());
+        // A hard state, even one without a vote, tells a member that restarts from one that bootstraps a cluster.
+        Path aside = directory.replace(
+                Metadata.newBuilder().setNodeID(id).setClusterID(cluster.id()).build(),
+                new HardState(through.status().getRaftTerm(), 0, 0),
+                LocalDateTime.now(ZoneOffset.UTC).format(SUFFIX));
         return "Member " + lost.getName() + " now has ID " + Long.toHexString(id) + "; its old files are in " + aside
                 + ". Start it with its usual flags; the leader will send it the data.";
     }
 
-    /** A hard state, even one without a vote, is what tells a member that restarts from one that bootstraps a cluster. */
-    private void begin(long id, long cluster, long term) throws IOException {
-        Metadata metadata =
-                Metadata.newBuilder().setNodeID(id).setClusterID(cluster).build();
-        try (WriteAheadLog log = logs.create(directory.wal(), metadata.toByteArray())) {
-            log.save(new HardState(term, 0, 0), List.of());
-            log.sync();
-        }
-    }
-
-    private Member lost(RunningCluster cluster) throws CommandException {
+    private Member lost(RunningCluster cluster) throws IOException, CommandException {
+        List<Member> candidates = Stream.concat(cluster.members().stream(), directory.memberBeingReplaced().stream())
+                .toList();
         String wanted = options.member();
         if (wanted == null) {
             throw new CommandException("--member NAME is required; the members are "
-                    + cluster.members().stream().map(Member::getName).toList());
+                    + candidates.stream().map(Member::getName).distinct().toList());
         }
-        return cluster.members().stream()
+        return candidates.stream()
                 .filter(member -> member.getName().equals(wanted)
                         || Long.toHexString(member.getID()).equals(wanted))
                 .findFirst()

@@ -2,6 +2,7 @@ package dev.quoin.ctl.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.env.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,22 @@ class FileOwnersTest {
             assertThat(Files.getAttribute(path, "unix:uid")).as("%s", path).isEqualTo(USER);
             assertThat(Files.getAttribute(path, "unix:gid")).as("%s", path).isEqualTo(USER);
         }
+    }
+
+    @Test
+    void aToolThatIsKilledHasHandedOverWhatItCreatedAndWhatItPutIntoEffect() throws IOException {
+        Path data = ofUser(Files.createDirectory(directory.resolve("data")));
+        Path member = ofUser(Files.createDirectory(data.resolve("member")));
+        Disk disk = OfflineMember.at(data, null).keepingOwners().disk();
+        Path store = member.resolve("store");
+        disk.createDirectories(store);
+        assertThat(Files.getAttribute(store, "unix:uid")).isEqualTo(USER);
+        Path marker = member.resolve("active.tmp");
+        disk.create(marker).close();
+        assertThat(Files.getAttribute(marker, "unix:uid")).isEqualTo(USER);
+        Path ofEngine = Files.createFile(store.resolve("records"));
+        disk.rename(marker, member.resolve("active"));
+        assertThat(Files.getAttribute(ofEngine, "unix:uid")).isEqualTo(USER);
     }
 
     @Test
