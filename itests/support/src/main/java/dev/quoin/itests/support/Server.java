@@ -177,6 +177,12 @@ public final class Server extends ServingProgram {
         return this;
     }
 
+    /** As {@link #embedded}, but also with {@code -Dfull}, for a test that starts hundreds of members. */
+    public Server alwaysEmbedded() {
+        embedded = true;
+        return this;
+    }
+
     /** Makes Quoin draw {@link TinyThresholds} from a seed, unless that is 0. */
     public Server tinyThresholds(long seed) {
         thresholdSeed = seed;
