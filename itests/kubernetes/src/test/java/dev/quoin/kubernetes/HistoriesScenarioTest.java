@@ -4,7 +4,6 @@ import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 final class HistoriesScenarioTest extends BackupFixture {
-    private static final String RELEASE_1_3 = QuoinRelease.V1_3_0.commit();
+    private static final String RELEASE_1_3 = "0c34067b";
     private static final String CRDS = "distribution/tools/operator/src/main/kubernetes/crds/";
     private static final int MAX_BACKUPS = 2;
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.client.Client;
 import dev.quoin.itests.support.Http;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Writers;
 import java.io.IOException;
 import java.net.Socket;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A person replaces, orphans and edits a cluster's manifest, and leaves its CRDs behind. Neither data nor clients suffer. */
 @Tag("long")
 final class ManifestScenarioTest extends BackupFixture {
-    private static final String RELEASE_1_3_0 = QuoinRelease.V1_3_0.commit();
+    private static final String RELEASE_1_3_0 = "0c34067b";
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** The long election timeout keeps a busy machine from failing requests by elections. */

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the last member of three says, that it serves again with the others, and that it can be made a cluster of its own. */
-@Tag("long")
 class LostQuorumTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -66,6 +65,28 @@ class LostQuorumTest {
     private Path directory;
 
     @Test
+    void theLastOfThreeMembersServesOnlyOldReadsUntilItIsForced() throws Exception {
+        List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN);
+        try (Cluster cluster = Cluster.of(directory, kinds, Server::embedded).start()) {
+            Server last = cluster.member(0);
+            last.print("put", "key", "value");
+            cluster.member(1).stop();
+            cluster.member(2).stop();
+            Await.until("no leader", () -> leader(last) == 0);
+            assertThat(last.tryPrint("--command-timeout=1s", "put", "key", "refused"))
+                    .contains("deadline exceeded");
+            assertThat(last.print("get", "key", "--consistency=s")).isEqualTo("key\nvalue\n");
+
+            last.stop();
+            cluster.awaitServing(last.launch("--force-new-cluster"));
+            assertThat(last.print("member", "list")).hasLineCount(1);
+            assertThat(last.print("get", "key")).isEqualTo("key\nvalue\n");
+            assertThat(last.print("put", "key", "alone")).isEqualTo("OK\n");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void refusesInEtcdsWordsHealsAndGoesOnAloneWhenItIsForced() throws Exception {
         Map<Kind, Map<String, String>> outputs = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Program;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
 import java.io.IOException;
@@ -25,26 +25,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The steps of {@code upgrading-quoin.md}, under load, from the last two releases, which {@code releases/build} takes from the history.
- * {@code ReleasedDataTest} opens the data of the older ones.
- */
-@Tag("long")
+/** The steps of {@code upgrading-quoin.md}, under load, from the last release. {@code ReleasedDataTest} opens the data of all releases. */
 final class QuoinUpgradeTest {
-    private static final QuoinRelease LAST = QuoinRelease.V1_4_0;
-    private static final QuoinRelease BEFORE_LAST = QuoinRelease.V1_3_0;
     private static final String ROOT = "--user=root:root";
     private static final String UPDATED_V3 = "(?m)^dev.quoin.v3 .* yes";
     private static final String ROCKSDB = "rocksdb";
     private static final String ROCKSDB_JAR = "backend.rocksdb.jar";
+
+    private final Path earlier = LastRelease.home();
 
     @TempDir
     Path directory;
 
     private List<String> engines = List.of("xodus", "mvstore", "memory");
     private boolean listed;
-    private Path earlier;
-    private String earlierVersion;
     private Cluster cluster;
     private Program archiver;
     private UpgradeDeployment deployment;
@@ -60,16 +54,33 @@ final class QuoinUpgradeTest {
     }
 
     @Test
-    void rollingWithOneListFromTheLastReleaseAndBackLosesNothing() throws Exception {
-        listed = true;
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), home(LAST), ROOT);
-        rollForwardBackAndForward(LAST);
+    void threeMembersRollFromTheLastReleaseAndBackUnderWrites() throws Exception {
+        long lease = startCluster();
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), lease);
+        try (load) {
+            load.awaitMore();
+            for (Path home : List.of(Distribution.HOME, earlier)) {
+                for (Server member : cluster.members()) {
+                    restart(member, home, load);
+                }
+            }
+        }
+        assertAllMembersHave(load);
+        assertEqualHashes();
     }
 
     @Test
+    @Tag("long")
+    void rollingWithOneListFromTheLastReleaseAndBackLosesNothing() throws Exception {
+        listed = true;
+        deployment = new UpgradeDeployment(directory.resolve("deployment"), earlier, ROOT);
+        rollForwardBackAndForward();
+    }
+
+    @Test
+    @Tag("long")
     void theListChangesInAMixedClusterOnTheWayFromTheLastReleaseAndBack() throws Exception {
         listed = true;
-        earlier = home(LAST);
         long lease = startCluster();
         List<Server> founders = List.copyOf(cluster.members());
         Set<String> voters = voters();
@@ -144,21 +155,14 @@ final class QuoinUpgradeTest {
     }
 
     @Test
-    void rollingFromTheReleaseBeforeItAndBackLosesNothing() throws Exception {
-        deployment = new UpgradeDeployment(directory.resolve("deployment"), home(BEFORE_LAST), ROOT);
-        rollForwardBackAndForward(BEFORE_LAST);
-    }
-
-    @Test
+    @Tag("long")
     void rollingOnRocksDbAndBackLosesNothing() throws Exception {
         engines = List.of(ROCKSDB, ROCKSDB, ROCKSDB);
-        rollForwardBackAndForward(BEFORE_LAST);
+        rollForwardBackAndForward();
     }
 
-    private void rollForwardBackAndForward(QuoinRelease release) throws Exception {
-        String announced = Pattern.quote(release.version());
-        earlierVersion = release.version();
-        earlier = home(release);
+    private void rollForwardBackAndForward() throws Exception {
+        String announced = Pattern.quote(LastRelease.VERSION);
         long lease = startCluster();
         Server first = cluster.member(0);
         earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
@@ -230,7 +234,7 @@ final class QuoinUpgradeTest {
                 "two peers of this release",
                 () -> peers(member, Pattern.quote(own)) == 2 && peers(member, "[^\"]*") == 2);
         assertThat(member.log())
-                .containsPattern("v3-" + Pattern.quote(earlierVersion) + "(\\.replaces-\\w+)?\\.jar is set aside");
+                .containsPattern("v3-" + Pattern.quote(LastRelease.VERSION) + "(\\.replaces-\\w+)?\\.jar is set aside");
         assertThat(member.quoin("bundles", "--all"))
                 .doesNotContain("dev.quoin.profiling")
                 .doesNotContainPattern(UPDATED_V3);
@@ -305,7 +309,7 @@ final class QuoinUpgradeTest {
         for (String bundle : List.of("backend.memory", "v3.gateway")) {
             assertThat(member.quoin(
                             "bundle", "update", bundle, earlierJar(bundle).toString()))
-                    .contains("replaced by " + earlierVersion);
+                    .contains("replaced by " + LastRelease.VERSION);
             load.awaitMore();
             member.quoin("bundle", "revert", bundle);
         }
@@ -378,19 +382,10 @@ final class QuoinUpgradeTest {
     }
 
     private Path earlierJar(String artifact) {
-        return earlier.resolve("system/dev/quoin/%1$s/%2$s/%1$s-%2$s.jar".formatted(artifact, earlierVersion));
+        return earlier.resolve("system/dev/quoin/%1$s/%2$s/%1$s-%2$s.jar".formatted(artifact, LastRelease.VERSION));
     }
 
     private Path archive() {
         return directory.resolve("archive");
-    }
-
-    /** Returns the distribution of a release, which must have been built before. */
-    private static Path home(QuoinRelease release) {
-        Path home = Path.of("target/releases", release.commit()).toAbsolutePath();
-        assertThat(home)
-                .as("run itests/compat/releases/build %s", release.commit())
-                .isDirectory();
-        return home;
     }
 }

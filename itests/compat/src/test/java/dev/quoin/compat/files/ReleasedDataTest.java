@@ -2,24 +2,22 @@ package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the releases wrote and built works with this version. Each directory has a snapshot and a compaction. Its member was killed, except
- * that of 1.1.0. {@code QuoinUpgradeTest} runs the last two releases.
+ * A data directory of every format and of every release opens whole. {@code released/README.md} says what each holds.
+ * {@code QuoinUpgradeTest} runs the last release itself.
  */
 class ReleasedDataTest {
     private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
@@ -69,7 +67,6 @@ class ReleasedDataTest {
     }
 
     @Test
-    @Tag("long")
     void opensADirectoryOfRelease100() throws Exception {
         String root = "--user=root:plum";
         run("tar", "-xf", RELEASED.resolve("1.0.0.tar.xz").toString());
@@ -82,11 +79,10 @@ class ReleasedDataTest {
     }
 
     @Test
-    @Tag("long")
     void opensADirectoryOfRelease110WithItsDeploymentAndItsArchive() throws Exception {
         run("tar", "-xf", RELEASED.resolve("1.1.0.tar.xz").toString());
         String keys = "--deploy-public-keys=" + directory.resolve("deploy.pub");
-        try (Server member = member().flags("--enable-v2", keys).startReady()) {
+        try (Server member = member().embedded().flags("--enable-v2", keys).startReady()) {
             assertThat(member.print("endpoint", "hashkv", "--rev=12036")).contains(", 3954715584");
             member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
             assertThat(member.print("put", "new", "value")).isEqualTo("OK\n");
@@ -99,7 +95,6 @@ class ReleasedDataTest {
                 .contains("before");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"xodus", "rocksdb"})
     void opensADirectoryOfRelease120(String engine) throws Exception {
@@ -109,7 +104,7 @@ class ReleasedDataTest {
             Path bundles = Files.createDirectories(directory.resolve("m/quoin.bundles"));
             Files.copy(Path.of(System.getProperty("quoin.rocksdb")), bundles.resolve("backend.rocksdb.jar"));
         }
-        try (Server member = member().flags("--enable-v2").startReady()) {
+        try (Server member = member().embedded().flags("--enable-v2").startReady()) {
             assertThat(member.quoin("status")).contains(engine);
             assertThat(member.print("endpoint", "hashkv", "--rev=50")).contains(", 1005481767");
             member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
@@ -117,22 +112,48 @@ class ReleasedDataTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1.3.0, 32, 4078471764, abd8088c0d740927",
+        "1.4.0, 33, 1615486842, a2eb0b9428d96e20",
+        "1.5.0, 31, 2321886864, 9f676ec3b0a41c5d"
+    })
+    void opensTheDirectoriesOfThreeListedMembers(String release, long revision, long hash, String idOfC)
+            throws Exception {
+        run("tar", "-xf", RELEASED.resolve(release + ".tar.xz").toString());
+        try (Server a = listed("a", 24201).launch();
+                Server b = listed("b", 24211).launch();
+                Server c = listed("c", 24221).launch()) {
+            for (Server member : List.of(a, b, c)) {
+                member.awaitHealthy();
+                assertThat(member.print("endpoint", "hashkv", "--rev=" + revision))
+                        .contains(", " + hash);
+            }
+            assertThat(a.print("member", "list")).hasLineCount(3).contains(idOfC + ", started, c, ");
+            assertThat(c.print("put", "new", "value")).isEqualTo("OK\n");
+            assertThat(b.print("get", "new")).isEqualTo("new\nvalue\n");
+        }
+    }
+
+    /** The peer ports are stored in the directories. */
+    private Server listed(String name, int peerPort) {
+        return Server.of(Server.Kind.QUOIN, directory.resolve(name))
+                .embedded()
+                .named(name)
+                .peerUrl("http://127.0.0.1:" + peerPort)
+                .listedIn("a=http://127.0.0.1:24201,b=http://127.0.0.1:24211,c=http://127.0.0.1:24221");
+    }
+
     @Test
-    void servesOnAnEngineBundleOfTheRelease() throws Exception {
-        run("cp", "-r", Distribution.program("etcd").getParent().getParent().toString(), "home");
-        run("rm", "-rf", "home/shared");
-        try (Stream<Path> files = Files.walk(directory.resolve("home/system/dev/quoin/backend.memory"))) {
-            Path jar = files.filter(file -> file.toString().endsWith(".jar"))
-                    .findFirst()
-                    .orElseThrow();
-            Files.copy(RELEASED.resolve("backend.memory.jar"), jar, StandardCopyOption.REPLACE_EXISTING);
+    void aDirectoryOfRelease150WaitsForTheProvidersThatWroteIt() throws Exception {
+        run("tar", "-xf", RELEASED.resolve("1.5.0.tar.xz").toString());
+        run("cp", "-R", "sealed", "m");
+        try (Server member = member().embedded().launch()) {
+            member.await(
+                    "the name of the provider",
+                    () -> member.tryQuoin("status").text().contains("atrest"));
         }
-        try (Server member = member().program(directory.resolve("home/bin/etcd"))
-                .variable("QUOIN_FEATURES", "api-v3,storage-memory")
-                .start()) {
-            assertThat(member.print("put", "a", "b")).isEqualTo("OK\n");
-            assertThat(member.print("get", "a")).isEqualTo("a\nb\n");
-        }
+        run("diff", "-r", "sealed/member", "m/member");
     }
 
     private Server member() {

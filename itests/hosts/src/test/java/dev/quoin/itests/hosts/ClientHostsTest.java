@@ -7,9 +7,9 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.internal.InternalFutures;
 import dev.quoin.client.Client;
 import dev.quoin.client.shaded.ShadedTransport;
+import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.tls.LoopbackCertificate;
@@ -38,12 +38,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The client among the libraries that other applications choose, against an etcd with TLS and authentication.
  *
  * <p>The client runs under the BOMs of Spring Boot and Quarkus, beside jetcd, and in a program that was compiled
- * against 1.0.0. The default run checks only the oldest supported protobuf and gRPC.
+ * against the last release. The default run checks only the oldest supported protobuf and gRPC.
  */
 final class ClientHostsTest {
     private static final Path CHECK = Path.of("projects/client-check");
     private static final Path OLDEST = Path.of("target/oldest");
-    private static final Path RELEASE_1_0_0 = Path.of("../compat/target/releases", QuoinRelease.V1_0_0.commit());
     private static final String BUILT = "target/classes" + File.pathSeparator + "target/dependency/*";
 
     private static Server etcd;
@@ -122,15 +121,12 @@ final class ClientHostsTest {
 
     @Test
     @Tag("long")
-    void aProgramCompiledAgainstRelease100RunsOnTheNewestLibrariesAndOnTheJarsOfTheArchive() throws IOException {
-        assertThat(RELEASE_1_0_0)
-                .as("run itests/compat/releases/build %s", QuoinRelease.V1_0_0.commit())
-                .isDirectory();
+    void aProgramCompiledAgainstTheLastReleaseRunsOnTheNewestLibrariesAndOnTheJarsOfTheArchive() throws IOException {
         HostProject host = HostProject.copy("client-alone", directory);
         host.maven("compile");
         compile(
                 files(CHECK, ".java"),
-                classPath(files(RELEASE_1_0_0.resolve("system"), ".jar")),
+                classPath(files(LastRelease.home().resolve("system"), ".jar")),
                 host.path("target/classes"));
         check(host.java("-cp", BUILT, "example.ClientCheck"));
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Third parties' providers of core services on one member. */
-@Tag("long")
 final class ProvidersTest {
     private static final String NAME = "com.example.provider";
     private static Wrappers wrappers;
@@ -54,6 +53,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void wrappersChainByRankingAndThenByNameInAnyOrderOfStarts() throws IOException {
         start();
         install(wrappers.bundle("c", WAL, 100, true));
@@ -80,6 +80,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aWrapperThatFetchesItsProviderOnceFollowsEachChangeBelowIt() throws IOException {
         start();
         install(wrappers.activated("a", 200, WAL));
@@ -117,6 +118,7 @@ final class ProvidersTest {
 
     /** Each start of this bundle restarts Quoin's WAL on the new disk, which is below the bundle's other wrapper. */
     @Test
+    @Tag("long")
     void aBundleThatChangesItsOwnNextProviderIsNotRestartedForEver() throws IOException {
         start();
         install(wrappers.activated("both", 100, CoreService.DISK, WAL));
@@ -151,6 +153,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aBadProviderIsRolledBackAtItsInstallAndItsUpdate() throws IOException {
         start();
         for (String row : List.of(
@@ -191,6 +194,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aBadProviderThatArrivesWithItsConfigurationIsStopped() throws IOException {
         Path etc = Files.createDirectories(directory.resolve("etc"));
         member = Members.alone(directory.resolve("data")).variable("QUOIN_CONFIG_DIR", etc.toString());
@@ -205,6 +209,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void dataIsNotSetAsideWhileItsLogStaysElsewhere() throws IOException {
         Path bundles = Files.createDirectories(member.data().resolve("quoin.bundles"));
         Files.copy(wrappers.jar(NAME, WAL, "outside"), bundles.resolve(NAME + ".jar"));
@@ -225,6 +230,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aProviderThatHangsIsRolledBack() throws IOException {
         start();
         assertThat(fails(
@@ -238,6 +244,7 @@ final class ProvidersTest {
 
     /** On the engine {@code memory}, a directory without the log has nothing that shows that it is not empty. */
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(strings = {"elsewhere", "scrambles"})
     void aWalWithFilesOfItsOwnIsNeverReplaced(String fault) throws IOException {
         Path bundles = Files.createDirectories(member.data().resolve("quoin.bundles"));
@@ -283,6 +290,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aLostWrapperIsGivenUpAsPrintedAndTheToolsReadItsFiles() throws IOException {
         member.flags("--snapshot-count=2");
         start();
@@ -301,6 +309,7 @@ final class ProvidersTest {
     }
 
     @Test
+    @Tag("long")
     void aReplacedBundleWithOneMoreComponentIsTakenBack() throws IOException {
         Deployer deployer = new Deployer(directory.resolve("operator"));
         deployer.trustedBy(member);

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One member under load, each kind of bundle updated. */
-@Tag("long")
 final class UpdateTest {
     private static final String VERSION = "9.0.0";
 
@@ -28,7 +27,8 @@ final class UpdateTest {
 
     @BeforeEach
     void start() throws IOException {
-        member = Members.alone(directory.resolve("data")).startReady();
+        // With -Dfull it is a process.
+        member = Members.alone(directory.resolve("data")).embedded().startReady();
         load = new Load(member);
         load.awaitMore(50);
     }
@@ -64,6 +64,7 @@ final class UpdateTest {
     }
 
     @Test
+    @Tag("long")
     void edgesAreUpdatedWhileThePortAndTheStreamsOfOthersStayOpen() throws IOException {
         try (OpenPort port = new OpenPort(member.clientPort())) {
             try (KeptConnection pages = new KeptConnection(member.clientPort())) {
@@ -104,6 +105,7 @@ final class UpdateTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @MethodSource("closing")
     void whoClosesThePortOpensItAgainInTheSameProcess(String name) throws IOException {
         long pid = member.pid();

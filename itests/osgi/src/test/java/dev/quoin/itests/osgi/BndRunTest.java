@@ -3,9 +3,9 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
@@ -20,8 +20,6 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example {@code bndrun}, resolved against the distribution's index and run by bnd's command line. */
 @Tag("long")
@@ -44,14 +42,9 @@ final class BndRunTest {
         run(Path.of(System.getProperty("quoin.examples"), "bndrun"));
     }
 
-    static List<QuoinRelease> releasesWithTheExample() {
-        return QuoinRelease.EARLY_BUILD_3.andLater();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releasesWithTheExample")
-    void theExampleOfAReleaseStillRuns(QuoinRelease release) throws Exception {
-        run(new ReleasedSources(release, directory).example("bndrun"));
+    @Test
+    void theExampleOfTheLastReleaseStillRuns() throws Exception {
+        run(LastRelease.home().resolve("examples/bndrun"));
     }
 
     @Test
@@ -129,11 +122,8 @@ final class BndRunTest {
                                 .contains("applied"));
                 run.stop();
             }
-            // The example of the last early build asks neither for an orderly stop nor for a data directory.
-            if (!source.toString().contains(QuoinRelease.EARLY_BUILD_3.commit())) {
-                assertThat(etcd.print("lease", "list")).contains("found 0 leases");
-                assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
-            }
+            assertThat(etcd.print("lease", "list")).contains("found 0 leases");
+            assertThat(example.resolve("data/quoin.config")).content().contains("/quoin/config/app=");
         }
     }
 }

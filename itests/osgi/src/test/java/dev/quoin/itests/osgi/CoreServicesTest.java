@@ -47,7 +47,7 @@ final class CoreServicesTest {
     void theExampleForwardsEveryMethod() throws Exception {
         URL[] jars = {
             new OwnProviders(folder).wrapper().toUri().toURL(),
-            ReleasedSources.files(Features.HOME, "system/dev/quoin/api/.*\\.jar")
+            Trees.find(Features.HOME, "system/dev/quoin/api/.*\\.jar")
                     .get(0)
                     .toUri()
                     .toURL()

@@ -3,8 +3,8 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafUpgradeTest {
-    private static final String COMMIT = QuoinRelease.V1_4_0.commit();
-    private static final String OLD = QuoinRelease.V1_4_0.version();
-    private static final Path OLD_KAR = Path.of(
-                    System.getProperty("quoin.earlier.kar", "../compat/target/releases/" + COMMIT + "/quoin.kar"))
-            .toAbsolutePath();
+    private static final String OLD = LastRelease.VERSION;
+    private static final Path OLD_KAR = LastRelease.home().resolve("quoin.kar");
     private static final Path NEW_KAR = Path.of(System.getProperty("quoin.kar")).normalize();
     private static final String NEW = NEW_KAR.getFileName().toString().replaceAll("^quoin-|-karaf\\.kar$", "");
     private static final List<String> MORE = List.of("quoin", "quoin-oidc", "quoin-deploy");
@@ -43,7 +40,6 @@ final class KarafUpgradeTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        assertThat(OLD_KAR).as("run itests/compat/releases/build %s", COMMIT).exists();
         karaf = KarafContainer.unpacked(directory);
         karaf.configure(
                 MemberSettings.ENDPOINT,

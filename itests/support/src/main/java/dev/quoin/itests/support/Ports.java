@@ -29,6 +29,9 @@ public final class Ports {
     private static final int SETTING_MAX_BYTES = 64;
     private static final int BLOCK_PORTS = 64;
 
+    /** The peer ports that the data directories of {@code ReleasedDataTest} name. */
+    private static final List<Integer> OF_RELEASED_DATA = List.of(24201, 24211, 24221);
+
     private static final Ports OF_THIS_JVM =
             new Ports(ephemeralRange(), ProcessHandle.current().pid());
 
@@ -56,7 +59,8 @@ public final class Ports {
 
     /** A port that nobody listens on and that no test but the caller uses. Any thread. */
     public static int free() {
-        return OF_THIS_JVM.take();
+        int port = OF_THIS_JVM.take();
+        return OF_RELEASED_DATA.contains(port) ? free() : port;
     }
 
     /** The upper of two consecutive free ports: a listed member's client port is the one below its peer port. */

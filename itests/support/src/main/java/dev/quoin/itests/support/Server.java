@@ -279,8 +279,9 @@ public final class Server extends ServingProgram {
     }
 
     /** Gives it {@code --members} in place of {@code --initial-cluster}. */
-    void listedIn(String members) {
+    public Server listedIn(String members) {
         bootstrapFlag = "--members=" + members;
+        return this;
     }
 
     /** Its part of {@code --initial-cluster}. */
