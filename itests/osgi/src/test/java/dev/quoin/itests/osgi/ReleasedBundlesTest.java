@@ -43,7 +43,6 @@ final class ReleasedBundlesTest {
     }
 
     @Test
-    @Tag("ci")
     void inTheDistribution(@TempDir Path directory) throws Exception {
         Path etc = Files.createDirectory(directory.resolve("etc"));
         Files.writeString(etc.resolve("com.example.redis.cfg"), "port = " + redisPort + "\n");

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * timed out (in an update, only with an election), after its member served without a leader, or after an outage that
  * was too long for its lease.
  */
+@Tag("long")
 final class TortureTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(4);
 
