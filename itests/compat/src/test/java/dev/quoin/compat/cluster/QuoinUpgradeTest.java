@@ -244,6 +244,8 @@ final class QuoinUpgradeTest {
     private long startCluster() throws IOException {
         List<Server.Kind> kinds = List.of(QUOIN, QUOIN, QUOIN);
         Consumer<Server> setUp = member -> member.program(earlier.resolve("bin/etcd"))
+                // The earlier release has no class cache, and would make one in the background.
+                .variable("QUOIN_SHARE_CLASSES", "use")
                 .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500");
         cluster = listed ? Cluster.listed(directory, kinds, setUp) : Cluster.of(directory, kinds, setUp);
         for (int i = 0; i < engines.size(); i++) {
