@@ -14,7 +14,8 @@ public final class LastRelease {
 
     /** Returns the release's distribution, to a test of a module in {@code itests}. */
     public static Path home() {
-        Path home = Path.of("../compat/target/releases", COMMIT).toAbsolutePath().normalize();
+        Path home =
+                Path.of("../compat/target/releases", COMMIT).toAbsolutePath().normalize();
         if (!Files.isDirectory(home)) {
             throw new IllegalStateException(home + " is missing: run itests/compat/releases/build");
         }
