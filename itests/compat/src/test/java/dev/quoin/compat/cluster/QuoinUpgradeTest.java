@@ -246,7 +246,7 @@ final class QuoinUpgradeTest {
         Consumer<Server> setUp = member -> member.program(earlier.resolve("bin/etcd"))
                 // The earlier release has no class cache, and would make one in the background.
                 .variable("QUOIN_SHARE_CLASSES", "use")
-                .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=500");
+                .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=200");
         cluster = listed ? Cluster.listed(directory, kinds, setUp) : Cluster.of(directory, kinds, setUp);
         for (int i = 0; i < engines.size(); i++) {
             cluster.member(i).flags("--storage-backend=" + engines.get(i));

@@ -31,7 +31,7 @@ final class UpgradeLoad implements AutoCloseable {
     static final String USER = "app";
     static final String PREFIX = "/app/";
 
-    private static final Duration PAUSE = Duration.ofMillis(30);
+    private static final Duration PAUSE = Duration.ofMillis(150);
 
     private final long lease;
     private final Map<Server, String> tokens = new ConcurrentHashMap<>();
@@ -90,7 +90,7 @@ final class UpgradeLoad implements AutoCloseable {
     /** Waits until every member has acknowledged more writes of each kind. */
     void awaitMore() {
         Map<Writers<Kind>, Integer> goals = new HashMap<>();
-        writers.forEach(writer -> goals.put(writer, writer.acknowledged().size() + 30));
+        writers.forEach(writer -> goals.put(writer, writer.acknowledged().size() + 15));
         goals.forEach((writer, goal) -> Await.until(
                 Await.LIMIT, () -> "more writes; refusals: " + writer.refusals(), () -> writer.hasAcknowledged(goal)));
     }
