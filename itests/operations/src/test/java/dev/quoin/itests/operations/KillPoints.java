@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * {@code strace} stops all threads of the process after each system call that opens, syncs, renames, links, truncates or deletes a
  * file. The directory is copied while they stand still, unless an earlier copy is equal.
  *
- * <p>So a file is seen empty, and again when it is synced. The contents of the WAL and of an engine's directory do not make two copies
- * differ, because those have crash tests of their own.
+ * <p>So a file is seen empty, and again when it is synced. The contents of temporary files do not make two copies differ. Nor do
+ * those of the WAL and of an engine's directory, which have crash tests of their own.
  */
 final class KillPoints {
     /** The question marks are for the calls that some architectures lack. */
@@ -41,6 +41,7 @@ final class KillPoints {
 
     private static final Pattern STOPPED = Pattern.compile("(\\d+) +--- stopped by SIGSTOP");
     private static final Pattern IN_STORE = Pattern.compile("(.*/backend/[^/]+/).+");
+    private static final Pattern ONLY_BY_NAME = Pattern.compile(".*\\.(tmp|part|wal|synced)");
     private static final long COMPARED_BYTES_MAX = 1 << 20;
 
     interface Command {
@@ -182,7 +183,7 @@ final class KillPoints {
             Matcher inStore = IN_STORE.matcher(name);
             if (inStore.matches()) {
                 files.add(inStore.group(1) + "*");
-            } else if (Files.isRegularFile(file) && !name.endsWith(".synced")) {
+            } else if (Files.isRegularFile(file) && !ONLY_BY_NAME.matcher(name).matches()) {
                 long size = Files.size(file);
                 files.add(name + ":" + size
                         + (size > COMPARED_BYTES_MAX ? "" : ":" + Arrays.hashCode(Files.readAllBytes(file))));
