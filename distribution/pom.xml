@@ -17,7 +17,7 @@
     <!-- What goes into system/; a distribution of one's own names fewer. -->
     <quoin.features>quoin</quoin.features>
     <!-- In system/ too, but not started unless a user names them. -->
-    <quoin.optional.features>singleton,cluster-config,rsa-discovery,oidc,deploy</quoin.optional.features>
+    <quoin.optional.features>quoin-singleton,quoin-cluster-config,quoin-rsa-discovery,quoin-oidc,quoin-deploy</quoin.optional.features>
     <!-- What "etcd -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
     <skipTests>false</skipTests>

@@ -93,7 +93,7 @@
 
   <build>
     <plugins>
-      <!-- The bundles lib.shared and lib.fallback, which have only a manifest. -->
+      <!-- The bundle lib.shared, which has only a manifest. -->
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
@@ -111,19 +111,6 @@
               <manifestPath>${project.build.directory}/shared/META-INF/MANIFEST.MF</manifestPath>
             </configuration>
           </execution>
-          <execution>
-            <id>fallback</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>bnd-process</goal>
-            </goals>
-            <configuration>
-              <bndfile>fallback.bnd</bndfile>
-              <includeClassesDir>false</includeClassesDir>
-              <outputDir>${project.build.directory}/fallback</outputDir>
-              <manifestPath>${project.build.directory}/fallback/META-INF/MANIFEST.MF</manifestPath>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -139,19 +126,6 @@
               <classesDirectory>${project.build.directory}/shared</classesDirectory>
               <archive>
                 <manifestFile>${project.build.directory}/shared/META-INF/MANIFEST.MF</manifestFile>
-              </archive>
-            </configuration>
-          </execution>
-          <execution>
-            <id>fallback</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>fallback</classifier>
-              <classesDirectory>${project.build.directory}/fallback</classesDirectory>
-              <archive>
-                <manifestFile>${project.build.directory}/fallback/META-INF/MANIFEST.MF</manifestFile>
               </archive>
             </configuration>
           </execution>

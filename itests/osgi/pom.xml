@@ -229,7 +229,7 @@
                 <descriptor>file:${quoin.home}/features/felix.xml</descriptor>
                 <descriptor>file:${quoin.home}/features/feature.xml</descriptor>
               </descriptors>
-              <features>api-v3,storage-memory</features>
+              <features>quoin-api-v3,quoin-storage-memory</features>
               <repository>${project.build.directory}/memory/system</repository>
             </configuration>
           </execution>

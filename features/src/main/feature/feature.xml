@@ -224,30 +224,4 @@
     <feature>quoin-discovery</feature>
     <feature>quoin-proxy</feature>
   </feature>
-
-  <!-- Aliases: the same names without the prefix. -->
-  <feature name="runtime" version="${project.version}" install="manual" hidden="true"><feature>quoin-runtime</feature></feature>
-  <feature name="storage-xodus" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-xodus</feature></feature>
-  <feature name="storage-mvstore" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-mvstore</feature></feature>
-  <feature name="storage-memory" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-memory</feature></feature>
-  <feature name="server" version="${project.version}" install="manual" hidden="true"><feature>quoin-server</feature></feature>
-  <feature name="cluster" version="${project.version}" install="manual" hidden="true"><feature>quoin-cluster</feature></feature>
-  <feature name="auth" version="${project.version}" install="manual" hidden="true"><feature>quoin-auth</feature></feature>
-  <feature name="api-v3" version="${project.version}" install="manual" hidden="true"><feature>quoin-api-v3</feature></feature>
-  <feature name="api-v2" version="${project.version}" install="manual" hidden="true"><feature>quoin-api-v2</feature></feature>
-  <feature name="gateway" version="${project.version}" install="manual" hidden="true"><feature>quoin-gateway</feature></feature>
-  <feature name="client" version="${project.version}" install="manual" hidden="true"><feature>quoin-client</feature></feature>
-  <feature name="discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-discovery</feature></feature>
-  <feature name="singleton" version="${project.version}" install="manual" hidden="true"><feature>quoin-singleton</feature></feature>
-  <feature name="cluster-config" version="${project.version}" install="manual" hidden="true"><feature>quoin-cluster-config</feature></feature>
-  <feature name="rsa-discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-rsa-discovery</feature></feature>
-  <feature name="proxy" version="${project.version}" install="manual" hidden="true"><feature>quoin-proxy</feature></feature>
-  <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
-  <feature name="limits" version="${project.version}" install="manual" hidden="true"><feature>quoin-limits</feature></feature>
-  <feature name="oidc" version="${project.version}" install="manual" hidden="true"><feature>quoin-oidc</feature></feature>
-  <feature name="deploy" version="${project.version}" install="manual" hidden="true"><feature>quoin-deploy</feature></feature>
-  <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
-  <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
-  <feature name="archive" version="${project.version}" install="manual" hidden="true"><feature>quoin-archive</feature></feature>
-  <feature name="commands" version="${project.version}" install="manual" hidden="true"><feature>quoin-commands</feature></feature>
 </features>

@@ -11,6 +11,4 @@
     <feature version="[${project.version},${project.version}]">quoin-runtime</feature>
     <bundle start-level="20">mvn:dev.quoin/backend.rocksdb/${project.version}</bundle>
   </feature>
-
-  <feature name="storage-rocksdb" version="${project.version}" install="manual" hidden="true"><feature version="[${project.version},${project.version}]">quoin-storage-rocksdb</feature></feature>
 </features>

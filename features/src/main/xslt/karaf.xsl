@@ -38,7 +38,6 @@
     <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
       <feature dependency="true">scr</feature>
       <bundle start-level="9">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
-      <bundle start-level="10">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/>/jar/fallback</bundle>
       <!-- The condition always holds, but Karaf's resolver ranks a conditional bundle after the host's own. -->
       <conditional>
         <condition>quoin-runtime</condition>

@@ -24,10 +24,6 @@
       <outputDirectory>karaf/dev/quoin/lib.isolated/${project.version}</outputDirectory>
     </file>
     <file>
-      <source>${project.basedir}/../../../bundles/lib.isolated/target/lib.isolated-${project.version}-fallback.jar</source>
-      <outputDirectory>karaf/dev/quoin/lib.isolated/${project.version}</outputDirectory>
-    </file>
-    <file>
       <source>${project.basedir}/../../../bundles/karaf/target/karaf-${project.version}.jar</source>
       <outputDirectory>karaf/dev/quoin/karaf/${project.version}</outputDirectory>
     </file>

@@ -132,7 +132,8 @@ public final class FeatureList {
         return urls;
     }
 
-    private void expand(String name, Set<String> seen, Map<String, BundleEntry> bundles) throws Refusal {
+    private void expand(String given, Set<String> seen, Map<String, BundleEntry> bundles) throws Refusal {
+        String name = known.containsKey(PREFIX + given) ? PREFIX + given : given;
         if (!seen.add(name)) {
             return;
         }
@@ -152,12 +153,10 @@ public final class FeatureList {
         return shortNames(known.keySet());
     }
 
-    /** A feature {@code quoin-NAME} is listed by its alias {@code NAME}. */
-    private List<String> shortNames(Set<String> names) {
+    /** A feature {@code quoin-NAME} is chosen and listed as {@code NAME}. */
+    private static List<String> shortNames(Set<String> names) {
         return names.stream()
-                .map(name -> name.startsWith(PREFIX) && known.containsKey(name.substring(PREFIX.length()))
-                        ? name.substring(PREFIX.length())
-                        : name)
+                .map(name -> name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name)
                 .distinct()
                 .sorted()
                 .toList();

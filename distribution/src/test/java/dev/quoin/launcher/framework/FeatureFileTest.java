@@ -65,16 +65,19 @@ class FeatureFileTest {
     }
 
     @Test
-    void everyFeatureHasThePrefixADescriptionAndAnAlias() throws IOException, Refusal {
+    void everyFeatureHasThePrefixAndADescriptionAndIsChosenWithoutThePrefixToo() throws IOException, Refusal {
         Path file = Path.of("../features/src/main/feature/feature.xml");
         Map<String, FeatureFile.Feature> known = FeatureFile.read(file);
+        assertThat(known.keySet()).allMatch(name -> name.matches("quoin(-.+)?"));
+        known.putAll(FeatureFile.read(file.resolveSibling("felix.xml")));
         FeatureList features = new FeatureList(known);
-        List<String> aliases =
-                features.names().stream().filter(name -> !name.equals("quoin")).toList();
-        assertThat(aliases).contains("api-v3").noneMatch(name -> name.startsWith("quoin-"));
-        for (String alias : aliases) {
-            assertThat(known.get(alias)).isEqualTo(new FeatureFile.Feature(List.of("quoin-" + alias), List.of()));
-            assertThat(Files.readString(file)).containsPattern("name=\"quoin-" + alias + "\"[^>]+description=\"\\w");
+        List<String> names = features.names().stream()
+                .filter(name -> !List.of("quoin", "scr").contains(name))
+                .toList();
+        assertThat(names).contains("api-v3");
+        for (String name : names) {
+            assertThat(features.expand(List.of(name))).isEqualTo(features.expand(List.of("quoin-" + name)));
+            assertThat(Files.readString(file)).containsPattern("name=\"quoin-" + name + "\"[^>]+description=\"\\w");
         }
     }
 

@@ -118,7 +118,8 @@ public final class Distribution {
         return found;
     }
 
-    private void expand(String name, Set<String> seen, Set<String> found) {
+    private void expand(String given, Set<String> seen, Set<String> found) {
+        String name = fullName(given);
         if (seen.add(name)) {
             feature(name).features().forEach(needed -> expand(needed, seen, found));
             found.add(name);

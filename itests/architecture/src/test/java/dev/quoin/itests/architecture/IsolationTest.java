@@ -2,11 +2,8 @@ package dev.quoin.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aQute.bnd.osgi.Domain;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.module.ModuleFinder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +14,6 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
-import org.osgi.framework.Version;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.namespace.PackageNamespace;
@@ -41,7 +36,6 @@ import org.osgi.framework.wiring.FrameworkWiring;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class IsolationTest {
     private static final String PACKAGE = PackageNamespace.PACKAGE_NAMESPACE;
-    private static final String FALLBACK = "dev.quoin.lib.fallback";
     private static final Path HOME = BuiltBundle.ROOT.resolve("distribution/target/quoin");
     private static final Pattern BUNDLE = Pattern.compile("mvn:([^/]+)/([^/]+)/([^/<]+)(?:/jar/(\\w+))?</bundle>");
 
@@ -96,7 +90,6 @@ final class IsolationTest {
     @Test
     void onlyThePackagesOfTheApiAreVisible() {
         assertThat(bundles.stream()
-                        .filter(bundle -> !bundle.getSymbolicName().equals(FALLBACK))
                         .flatMap(bundle -> bundle.adapt(BundleRevision.class).getDeclaredCapabilities(PACKAGE).stream())
                         .filter(export -> !export.getDirectives().containsKey(Constants.MANDATORY_DIRECTIVE))
                         .map(export -> String.valueOf(export.getAttributes().get(PACKAGE)))
@@ -111,32 +104,6 @@ final class IsolationTest {
                         "io.grpc.stub",
                         "io.grpc.stub.annotations",
                         "io.grpc.util");
-    }
-
-    @Test
-    void theFallbackExportsTheLibrariesOwnVersionsUnderAHeaderThatKarafDoesNotRead() throws Exception {
-        Bundle fallback = bundles.stream()
-                .filter(bundle -> bundle.getSymbolicName().equals(FALLBACK))
-                .findAny()
-                .orElseThrow();
-        List<String> originals = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {
-            for (Path jar :
-                    files.filter(file -> file.toString().endsWith(".jar")).toList()) {
-                Domain.domain(jar.toFile())
-                        .getExportPackage()
-                        .forEach((name, attributes) ->
-                                originals.add(name + " " + Version.parseVersion(attributes.getVersion())));
-            }
-        }
-        assertThat(fallback.adapt(BundleRevision.class).getDeclaredCapabilities(PACKAGE).stream()
-                        .map(export -> export.getAttributes().get(PACKAGE) + " "
-                                + export.getAttributes().get("version")))
-                .isNotEmpty()
-                .isSubsetOf(originals);
-        try (InputStream manifest = fallback.getEntry("META-INF/MANIFEST.MF").openStream()) {
-            assertThat(manifest).asString(StandardCharsets.UTF_8).contains("EXPORT-PACKAGE:");
-        }
     }
 
     /** Karaf refreshes a bundle as soon as another one satisfies its optional import. No bundle brings the JDK's packages. */

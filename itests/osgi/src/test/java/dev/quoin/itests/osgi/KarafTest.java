@@ -245,7 +245,7 @@ final class KarafTest {
             karaf.write(
                     "dev.quoin.proxy.gateway",
                     Map.of("endpoints", etcd.endpoint(), "listen-addr", "127.0.0.1:" + gatewayPort));
-            karaf.shell("feature:install proxy");
+            karaf.shell("feature:install quoin-proxy");
             client.putWhenServed("proxied", "1");
             viaGateway.putWhenServed("ns/forwarded", "2");
             assertThat(viaGateway.range("ns/")).isEqualTo(Map.of("ns/proxied", "1", "ns/forwarded", "2"));
