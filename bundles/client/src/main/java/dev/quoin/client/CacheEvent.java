@@ -6,8 +6,6 @@ import java.util.Optional;
 
 /**
  * A change of one key in a {@link PrefixCache}.
- *
- * @since 1.2
  */
 public final class CacheEvent {
     /** What has happened to the key, as the cache sees it. */

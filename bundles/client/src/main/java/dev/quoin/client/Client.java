@@ -120,8 +120,6 @@ public final class Client implements AutoCloseable {
     /**
      * Returns a view of this client that adds a prefix to all keys and to the names of locks and elections, also on
      * {@link #channel()}, and removes it from responses. It shares everything with this client; closing it does nothing.
-     *
-     * @since 1.2
      */
     public Client namespace(String prefix) {
         return new Client(this, store.namespace(Keys.of(prefix)), leases);
@@ -132,7 +130,6 @@ public final class Client implements AutoCloseable {
      * read has failed for the failover timeout, or at most 6 seconds.
      *
      * @param listener receives the first state and each change, one at a time, on a thread of the client's own
-     * @since 1.2
      */
     public ConnectionMonitor onConnectionState(Consumer<ConnectionState> listener) {
         return ConnectionMonitor.start(store, listener);
@@ -178,8 +175,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Reads the first page of the keys with a prefix, encoded as UTF-8. The page leads to the others.
-     *
-     * @since 1.2
      */
     public CompletableFuture<Page> list(String prefix, int pageSize) {
         return Page.first(this, prefix, pageSize);
@@ -200,8 +195,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Sets a key that does not exist, encoding key and value as UTF-8. Completes with whether it was written.
-     *
-     * @since 1.2
      */
     public CompletableFuture<Boolean> putIfAbsent(String key, String value) {
         return when(Txns.createdAt(Keys.of(key), 0), Txns.put(Keys.of(key), Keys.of(value), 0));
@@ -209,8 +202,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Replaces a key's value if it is the expected one, and keeps the key's lease. Completes with whether it was written.
-     *
-     * @since 1.2
      */
     public CompletableFuture<Boolean> compareAndSet(String key, String expected, String value) {
         return when(Txns.hasValue(Keys.of(key), Keys.of(expected)), Txns.replace(Keys.of(key), Keys.of(value)));
@@ -219,8 +210,6 @@ public final class Client implements AutoCloseable {
     /**
      * Replaces a key's value if nobody has written the key since it was read, and keeps its lease. Completes with whether it was
      * written.
-     *
-     * @since 1.2
      */
     public CompletableFuture<Boolean> compareAndSet(KeyValue read, String value) {
         return when(Txns.modifiedAt(read.getKey(), read.getModRevision()), Txns.replace(read.getKey(), Keys.of(value)));
@@ -256,8 +245,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns the builder of a local copy of the keys with a prefix, encoded as UTF-8.
-     *
-     * @since 1.2
      */
     public PrefixCache.Builder cache(String prefix) {
         return new PrefixCache.Builder(store, Keys.of(prefix));
@@ -296,7 +283,6 @@ public final class Client implements AutoCloseable {
      * renewals share their streams, so cancelling the future does not cancel the renewal.
      *
      * @param timeout the time after which the future fails with {@code DEADLINE_EXCEEDED}, or zero for no limit
-     * @since 1.1
      */
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId, Duration timeout) {
         return leases.renewOnce(leaseId, timeout);
@@ -304,8 +290,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns the builder of a key that exists while the application runs. Key and value are encoded as UTF-8.
-     *
-     * @since 1.2
      */
     public Registration.Builder<Registration> registration(String key, String value) {
         return Registration.builder(this, Keys.of(key), Keys.of(value));
@@ -313,8 +297,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns the builder of a set of such keys below a prefix, which share one lease.
-     *
-     * @since 1.2
      */
     public Registration.Builder<RegistrationGroup> registrationGroup(String prefix) {
         return RegistrationGroup.builder(this, Keys.of(prefix));
@@ -322,8 +304,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns the named lock, without contacting the server. A dead holder keeps it for 10 seconds.
-     *
-     * @since 1.2
      */
     public Mutex mutex(String name) {
         return mutex(name, Leases.DEFAULT_TTL);
@@ -333,7 +313,6 @@ public final class Client implements AutoCloseable {
      * Returns the named lock, without contacting the server.
      *
      * @param ttl how long a dead holder keeps it, which is at least one second
-     * @since 1.2
      */
     public Mutex mutex(String name, Duration ttl) {
         return new Mutex(this, target(QueueKeys.checkName(name), Leases.checkTtl(ttl), ByteString.EMPTY));
@@ -359,8 +338,6 @@ public final class Client implements AutoCloseable {
 
     /**
      * Returns the builder of a candidate that stays in the named {@linkplain #election election}.
-     *
-     * @since 1.2
      */
     public Leadership.Builder leadership(String name) {
         return new Leadership.Builder(this, name);

@@ -194,8 +194,6 @@ public final class ClientBuilder {
 
     /**
      * Confines the client to the keys with a prefix, as {@link Client#namespace(String)} does for a view.
-     *
-     * @since 1.2
      */
     @CanIgnoreReturnValue
     public ClientBuilder namespace(String prefix) {

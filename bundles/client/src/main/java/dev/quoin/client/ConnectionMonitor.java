@@ -14,8 +14,6 @@ import java.util.function.Consumer;
  *
  * <p>It reports nothing if the client fails over to another member in less than about 6 s. A lock or a leadership needs
  * no monitor, because its own {@code onLost} callback reports the loss.
- *
- * @since 1.2
  */
 public final class ConnectionMonitor implements AutoCloseable {
     private final Consumer<ConnectionState> listener;

@@ -2,8 +2,6 @@ package dev.quoin.client;
 
 /**
  * Whether a client can use its cluster. See {@link Client#onConnectionState}.
- *
- * @since 1.2
  */
 public enum ConnectionState {
     /** The first read has not ended yet. A listener is not called with this state. */

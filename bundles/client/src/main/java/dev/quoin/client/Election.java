@@ -57,7 +57,6 @@ public final class Election {
      * away, and continues through outages, compactions and restores.
      *
      * @return a future that fails if the server refuses or the listener throws; cancel it to stop
-     * @since 1.2
      */
     public CompletableFuture<Void> observeLeader(Consumer<Optional<KeyValue>> listener) {
         return LeaderObserver.start(client.store, keys.prefix(), listener);

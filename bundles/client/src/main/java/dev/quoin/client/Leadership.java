@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * after each loss. A leader that cannot renew its lease steps down when a quarter of the TTL is left. Thread-safe.
  *
  * <p>The callbacks run on threads of the client's own, and may block.
- *
- * @since 1.2
  */
 public final class Leadership implements AutoCloseable {
     private final Client client;

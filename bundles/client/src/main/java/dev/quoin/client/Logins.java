@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>The service is registered when the member first serves. It and its clients keep working across an update of
  * {@code v3} and a restart of the member inside its process. A client is cheap enough for each connection, and the
  * caller must close it.
- *
- * @since 1.3
  */
 public interface Logins {
 

@@ -28,8 +28,6 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>A caller waits through outages. It gets a {@link io.grpc.StatusRuntimeException} if the server refuses, for example for a
  * missing permission, or if the client is closed.
- *
- * @since 1.2
  */
 public final class Mutex {
 

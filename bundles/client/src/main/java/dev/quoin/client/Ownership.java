@@ -56,8 +56,6 @@ public final class Ownership implements AutoCloseable {
     /**
      * Returns whether the ownership lasts, as far as this client knows. It turns false before the server can expire the lease,
      * but only after somebody else has deleted the key or revoked the lease.
-     *
-     * @since 1.2
      */
     public boolean isHeld() {
         return hold.isHeld();
@@ -71,7 +69,6 @@ public final class Ownership implements AutoCloseable {
      * @param listener receives the reason: {@code NOT_FOUND} if the key or the lease is gone, {@code DEADLINE_EXCEEDED} if the
      *     lease could not be renewed in time, {@code CANCELLED} if the lease or the client was closed, or {@code ABORTED} if a
      *     restore has brought back an earlier owner or changed the cluster's ID
-     * @since 1.2
      */
     public void onLost(Consumer<Status> listener) {
         requireNonNull(listener);
@@ -85,8 +82,6 @@ public final class Ownership implements AutoCloseable {
     /**
      * Sets a key to a value under the {@linkplain #fence fence}, encoding both as UTF-8. Completes with false, and writes
      * nothing, if the owner's key is gone.
-     *
-     * @since 1.2
      */
     public CompletableFuture<Boolean> put(String key, String value) {
         return client.when(fence(), Txns.put(Keys.of(key), Keys.of(value), 0));
@@ -109,8 +104,6 @@ public final class Ownership implements AutoCloseable {
     /**
      * {@linkplain #release Releases} the ownership, and waits up to 5 seconds for the cluster to confirm that. It throws nothing,
      * even if the ownership was lost.
-     *
-     * @since 1.2
      */
     @Override
     public void close() {

@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 
 /**
  * A part of the keys with a prefix, from {@link Client#list}. All pages of a listing show the store at one revision.
- *
- * @since 1.2
  */
 public final class Page {
     private final Client client;

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cache reads its keys again after each outage that it notices. It can differ from the store only if a proxy has hidden a
  * restore from it, and the restored store has already passed the cache's revision.
- *
- * @since 1.2
  */
 public final class PrefixCache implements AutoCloseable {
     private final Store store;

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * A key that exists while the application runs, from {@link Client#registration}. It is written again after its lease has expired,
  * after it was deleted or overwritten, and after a restore. If another lease takes the key over, the registration waits until that
  * one has ended, also if that happened during an outage. The user needs read and write permission on the key. Thread-safe.
- *
- * @since 1.2
  */
 public final class Registration implements AutoCloseable {
     private final Registrar registrar;

@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A changing set of keys below a prefix, from {@link Client#registrationGroup}. Each is kept like a {@link Registration}, but they
  * share one lease and one watch. Keys that others have put below the prefix are left alone. Thread-safe.
- *
- * @since 1.2
  */
 public final class RegistrationGroup implements AutoCloseable {
     private final Registrar registrar;

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The value of {@code --members}, which is the same for all copies of an application. The Spring Boot starter 1.4 takes this
- * class from the client's jar, so its name and package must stay.
+ * The value of {@code --members}, which is the same for all copies of an application.
  *
  * @param peerUrls the peer URL of each member, in the order of their names
  */

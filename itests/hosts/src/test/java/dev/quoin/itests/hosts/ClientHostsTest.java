@@ -137,16 +137,6 @@ final class ClientHostsTest {
         check(host.java("-cp", classPath(archive), "example.ClientCheck"));
     }
 
-    @Test
-    @Tag("long")
-    void bringsTheTransportsAndLibrariesOfRelease100() throws IOException {
-        HostProject host = HostProject.copy("client-alone", directory);
-        host.add(Path.of("projects/client-transports"), "src/main/java/example");
-        host.maven("compile");
-        assertThat(Program.output(host.java("-cp", BUILT, "example.Transports")))
-                .contains("NettyServerBuilder");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"3.5.16", "4.2.0"})
     @Tag("long")
