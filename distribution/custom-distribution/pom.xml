@@ -42,7 +42,7 @@
     <quoin.features>quoin</quoin.features>
     <!-- all, none, or names of programs in bin, separated by commas. -->
     <quoin.tools>all</quoin.tools>
-    <!-- false leaves out the native cryptography library; it needs a quoin.version of 1.1.0 or later. -->
+    <!-- false leaves out the native cryptography library. -->
     <quoin.native-crypto>true</quoin.native-crypto>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>
@@ -153,7 +153,7 @@
                     <argument>--from=${quoin.work}/quoin-${quoin.version}</argument>
                     <argument>--features=${quoin.features}</argument>
                     <argument>--tools=${quoin.tools}</argument>
-                    <argument>${quoin.native-crypto.argument}</argument>
+                    <argument>--native-crypto=${quoin.native-crypto}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>
@@ -173,20 +173,6 @@
             <artifactId>build-helper-maven-plugin</artifactId>
             <version>3.6.1</version>
             <executions>
-              <!-- Release 1.0.0 does not know this option. Maven cannot omit an argument, so the default repeats another one. -->
-              <execution>
-                <id>native-crypto</id>
-                <goals>
-                  <goal>regex-property</goal>
-                </goals>
-                <configuration>
-                  <name>quoin.native-crypto.argument</name>
-                  <value>--native-crypto=${quoin.native-crypto}</value>
-                  <regex>^--native-crypto=true$</regex>
-                  <replacement>--tools=${quoin.tools}</replacement>
-                  <failIfNoMatch>false</failIfNoMatch>
-                </configuration>
-              </execution>
               <execution>
                 <id>attach</id>
                 <phase>package</phase>

@@ -131,7 +131,7 @@ final class HistoryHash {
                             continue;
                         }
                         crc.update(key);
-                        // etcd and release 1.0.0 store no value for an alarm that this release marks as temporary.
+                        // etcd stores no value for an alarm that Quoin marks as temporary.
                         if (bucket != Bucket.ALARM) {
                             crc.update(cursor.value());
                         }

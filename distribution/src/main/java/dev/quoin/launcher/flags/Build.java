@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 public final class Build {
     private Build() {}
 
-    /** Returns Quoin's version, such as 1.0.0. */
+    /** Returns Quoin's version, such as 2.0.0. */
     public static String release() throws IOException {
         return recorded("release.txt");
     }

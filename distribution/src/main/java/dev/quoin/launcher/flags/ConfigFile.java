@@ -56,10 +56,6 @@ final class ConfigFile {
             if (!flag.key().isEmpty()) {
                 flags.put(flag.key().toLowerCase(Locale.ROOT), flag);
             }
-            if (flag.key().startsWith("discovery-config.")) {
-                // The keys of Quoin 1.0 to 1.3.
-                flags.put("discovery-config." + flag.name(), flag);
-            }
         }
         // These fields of etcd's have no JSON tag, so it reads them by their names in Go.
         flags.put("clienttlsinfo.crlfile", settings.table().get("client-crl-file"));

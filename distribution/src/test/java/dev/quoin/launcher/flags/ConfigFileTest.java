@@ -206,14 +206,6 @@ class ConfigFileTest {
                 .containsEntry("discovery-auth-token", "t");
     }
 
-    @Test
-    void readsTheDiscoveryKeysOfEarlierReleases() throws IOException {
-        assertThat(read("discovery-config: {discovery-token: orchard, discovery-endpoints: [a:1]}")
-                        .configuration(Configurations.MEMBER))
-                .containsEntry("discovery-token", "orchard")
-                .containsEntry("discovery-endpoints", new String[] {"a:1"});
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             discovery-token: orchard | write discovery-config: {token: VALUE}

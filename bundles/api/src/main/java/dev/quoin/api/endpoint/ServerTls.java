@@ -16,8 +16,6 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>The service is away while the bundle {@code endpoint} is updated, but established connections do not need it. To
  * keep them, use a dynamic and optional reference, and close new connections while it is unbound.
- *
- * @since 1.1
  */
 @ProviderType
 public interface ServerTls {

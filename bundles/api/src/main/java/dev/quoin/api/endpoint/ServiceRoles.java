@@ -23,8 +23,6 @@ public final class ServiceRoles {
     /**
      * {@code Consumer<String>}, from {@code endpoint}: receives the reason as soon as a member knows that it was removed from its
      * cluster. The member then stops or joins again.
-     *
-     * @since 1.1
      */
     public static final String REMOVED = "removed";
 

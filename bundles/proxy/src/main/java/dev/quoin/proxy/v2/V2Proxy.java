@@ -101,7 +101,7 @@ final class V2Proxy implements ProxyRun.Opener {
         if (!name.equals(commonName.getAndSet(name)) && !name.isEmpty()) {
             LOG.atWarn()
                     .addKeyValue("common-name", name)
-                    .log("members that run etcd or an older Quoin may treat this proxy's clients as the user that its"
+                    .log("members that run etcd may treat this proxy's clients as the user that its"
                             + " certificate names; use a certificate without a common name, or create no such user");
         }
     }

@@ -73,8 +73,6 @@ public final class EmbeddedMember implements AutoCloseable {
      * Runs the checks of {@code /readyz}, and returns a future of why the member is not ready now, or of empty if it is. A member with
      * {@link MemberBuilder#members} or {@link MemberBuilder#join} is ready only while it votes at its current address. The future never fails.
      * Without a quorum it can take the member's request time-out, which is 7 seconds by default. Callbacks may block.
-     *
-     * @since 1.3
      */
     public CompletableFuture<Optional<String>> checkReadiness() {
         return lifecycle.checkReadiness();
@@ -93,8 +91,6 @@ public final class EmbeddedMember implements AutoCloseable {
     /**
      * Returns what is wrong with the cluster's voters although the member may be ready: that the cluster cannot lose another one, or that
      * they differ from {@link MemberBuilder#members}. The list is empty while the member does not run. This method does not block.
-     *
-     * @since 1.5
      */
     public List<String> warnings() {
         return lifecycle.warnings();
@@ -130,7 +126,6 @@ public final class EmbeddedMember implements AutoCloseable {
      * next start sets it aside and joins again. It blocks uninterruptibly, tries for about 30 seconds, and may be called more than once.
      *
      * @throws MemberException if the member does not run, is the only voter, or is needed for the quorum. It is not closed then
-     * @since 1.2
      */
     public void leave() {
         synchronized (leaving) {

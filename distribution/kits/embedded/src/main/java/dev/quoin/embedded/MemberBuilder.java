@@ -110,7 +110,6 @@ public final class MemberBuilder {
      * report that they have no data. Its own entry is its default peer URL, and its default client URL has the port below that.
      *
      * @throws IllegalArgumentException if no member is given
-     * @since 1.3
      */
     @CanIgnoreReturnValue
     public MemberBuilder members(String... members) {
@@ -125,7 +124,6 @@ public final class MemberBuilder {
      * It waits for as long as that takes, and never founds a cluster. A member with data starts as usual.
      *
      * @throws IllegalArgumentException if no endpoint is given
-     * @since 1.2
      */
     @CanIgnoreReturnValue
     public MemberBuilder join(String... endpoints) {
@@ -138,8 +136,6 @@ public final class MemberBuilder {
     /**
      * Sets whether a member that {@linkplain #join joins} first removes the member of its name, once that one is down. Without this, such a
      * member makes the start fail. It also lets a member that has {@linkplain EmbeddedMember#leave left} set its data aside and join again.
-     *
-     * @since 1.2
      */
     @CanIgnoreReturnValue
     public MemberBuilder replace(boolean replace) {
@@ -148,8 +144,6 @@ public final class MemberBuilder {
 
     /**
      * Adds to the settings of {@link #client} for {@link #join} and {@link EmbeddedMember#leave}, which need the root role.
-     *
-     * @since 1.2
      */
     @CanIgnoreReturnValue
     public MemberBuilder membershipClient(Consumer<ClientBuilder> settings) {

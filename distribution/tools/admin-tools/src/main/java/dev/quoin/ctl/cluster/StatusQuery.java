@@ -65,7 +65,7 @@ final class StatusQuery implements AutoCloseable {
             throw new CommandException("no member gave a status: " + reasons()
                     + "; check --endpoints and the TLS options, and that the members are running");
         }
-        // The endpoints are etcd members, earlier releases or proxies.
+        // The endpoints are etcd members or proxies.
         List<Member> members = members();
         status = askAny(members.stream()
                 .flatMap(this::urls)
@@ -182,8 +182,9 @@ final class StatusQuery implements AutoCloseable {
     private String release(Member member) throws IOException {
         String url = urls(member).findFirst().orElseThrow(() -> new IOException("it has no usable client URL"));
         String metrics = http.get(url, "/metrics").body();
-        if (metrics.contains("\nquoin_")) {
-            return "Quoin " + find(QUOIN, metrics).orElse("pre-1.0");
+        Optional<String> quoin = find(QUOIN, metrics);
+        if (quoin.isPresent()) {
+            return "Quoin " + quoin.get();
         }
         return "etcd " + find(ETCD, metrics).orElseThrow(() -> new IOException(url + " does not serve them"));
     }

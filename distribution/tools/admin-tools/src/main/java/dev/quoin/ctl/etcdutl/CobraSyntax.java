@@ -40,9 +40,6 @@ final class CobraSyntax {
         }
         try {
             ParsedLine parsed = ParsedLine.posix(new FlagSet(flags(command)), found.rest());
-            if (!command.positionalParameters().isEmpty() && parsed.arguments().size() > 1) {
-                parsed = ParsedLine.posix(new FlagSet(flags(command)), joinSwitchValues(command, found.rest()));
-            }
             for (Map.Entry<String, List<String>> given : parsed.values().entrySet()) {
                 write(command.findOption(given.getKey()), given.getValue(), line);
             }
@@ -57,21 +54,6 @@ final class CobraSyntax {
             throw new CommandException(String.valueOf(e.getMessage()), e);
         }
         return line.toArray(new String[0]);
-    }
-
-    /** etcd refuses {@code restore --skip-hash-check true FILE} for its second argument. Earlier releases of Quoin took it. */
-    private static List<String> joinSwitchValues(CommandSpec command, List<String> words) {
-        List<String> joined = new ArrayList<>();
-        OptionSpec before = null;
-        for (String word : words) {
-            if (before != null && before.typeInfo().isBoolean() && word.matches("(?i)true|false")) {
-                joined.add(joined.remove(joined.size() - 1) + "=" + word);
-            } else {
-                joined.add(word);
-            }
-            before = command.optionsMap().get(word);
-        }
-        return joined;
     }
 
     private static void write(OptionSpec option, List<String> values, List<String> line) throws CommandException {
