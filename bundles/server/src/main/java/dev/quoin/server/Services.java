@@ -63,9 +63,9 @@ final class Services {
         pipeline = new RequestPipeline(member, authorizer);
         cluster = new ClusterModule(member, pipeline, allowed);
         automatic = new AutomaticMembership(member, pipeline, cluster, authorizer.store(), booted, listener);
-        auth = new AuthModule(member, pipeline, authorizer, cluster.protocols());
+        auth = new AuthModule(member, pipeline, authorizer);
         kv = new KvModule(member, pipeline, txns, slow);
-        leases = new LeaseModule(member, pipeline, cluster.protocols());
+        leases = new LeaseModule(member, pipeline);
         v2 = new V2Module(member, pipeline, traffic);
         maintenance = new MaintenanceModule(member, pipeline, cluster, state.hashes(), authorizer.store());
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * connections that it has opened, so it needs no credentials, and the leader may be etcd.
  *
  * <p>A member with {@code --join} leaves its recorded URL alone for as long as that still leads to it. Before it
- * records a new one, it has another member connect to that URL, unless all others are etcd or a release before 1.4.0.
+ * records a new one, it has another member connect to that URL, unless all others are etcd.
  * If the same member still runs at the former URL, the new process exits, or with {@code --join-replace} sets its data
  * aside and waits.
  */

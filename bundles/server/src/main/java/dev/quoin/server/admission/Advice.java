@@ -125,7 +125,7 @@ final class Advice {
     }
 
     static String side(PeerState member) {
-        String revision = member.details().isReported() ? "revision " + member.revision() : "an unknown revision";
+        String revision = member.hasData() ? "revision " + member.revision() : "an unknown revision";
         return PeerSurvey.oneLine(
                 member.name() + " at " + String.join(",", member.self().peerUrls()) + " with cluster ID "
                         + MemberIds.hex(member.clusterId()) + " and " + revision);

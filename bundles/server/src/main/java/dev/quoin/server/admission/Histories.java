@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Says how the data of two members is related.
  *
  * <p>A history is superseded only by one that has all of its writes. Two members must never give way to each other, although each sees the
- * other's state late, and may run release 1.4.0. So histories that began from the same data are ordered by facts that never change back.
+ * other's state late. So histories that began from the same data are ordered by facts that never change back.
  */
 final class Histories {
 
@@ -78,7 +78,7 @@ final class Histories {
 
     /** A quorum that removes a member has all that this member has applied, and that member does not go on leading. */
     private static boolean hasOutlived(PeerState member, PeerState remover, Removal removal) {
-        boolean goesOn = member.leads() || (remover.details().isReported() && remover.revision() < member.revision());
+        boolean goesOn = member.leads() || remover.revision() < member.revision();
         return removal != Removal.NONE && remover.isCaughtUp() && member.member(member.id()) != null && goesOn;
     }
 

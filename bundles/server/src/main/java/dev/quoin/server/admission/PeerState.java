@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.Removal;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param founders the members with which it has bootstrapped its cluster from {@code --members}, if it has
  * @param clusterVersion in the phase {@code EMPTY}, the highest that it can join
  * @param removal what it knows about the member whose ID the request has named
- * @param details {@link Details#NONE} from release 1.3.0
  */
 public record PeerState(
         ClusterMember self,
@@ -58,7 +56,7 @@ public record PeerState(
     }
 
     /**
-     * What a member tells about its data and its settings. Earlier releases leave out the last two.
+     * What a member tells about its data and its settings.
      *
      * @param logTerm the term of the last entry in its log
      * @param logIndex the index of that entry
@@ -67,7 +65,7 @@ public record PeerState(
      * @param listed its {@code --members}
      * @param forceRequest the path of the file that forces it
      * @param served whether it has served clients since its start
-     * @param takesMoreLearners whether it applies an entry that adds a learner beyond the limit
+     * @param takesMoreLearners true for every member with data; release 1.5.0 reads it before it adds a learner beyond the limit
      */
     public record Details(
             long logTerm,
@@ -80,8 +78,6 @@ public record PeerState(
             String forceRequest,
             boolean served,
             boolean takesMoreLearners) {
-        static final Details NONE = withoutData(Map.of(), "DATA-DIR/" + DataLayout.FORCE_REQUEST);
-
         public Details {
             Stream.of(writes, forceRequest).forEach(Objects::requireNonNull);
             forks = List.copyOf(forks);
@@ -93,10 +89,6 @@ public record PeerState(
                     -1, -1, false, false, WriteCounters.UNKNOWN, List.of(), listed, forceRequest, false, false);
         }
 
-        boolean isReported() {
-            return logIndex >= 0;
-        }
-
         boolean logIsAfter(long term, long index) {
             return logTerm == term ? logIndex > index : logTerm > term;
         }
@@ -104,11 +96,10 @@ public record PeerState(
 
     public PeerState {
         // Gson passes null for a missing field.
-        Stream.of(self.name(), token, phase, clusterVersion, removal).forEach(Objects::requireNonNull);
+        Stream.of(self.name(), token, phase, clusterVersion, removal, details).forEach(Objects::requireNonNull);
         tokenHash = Objects.requireNonNullElse(tokenHash, "");
         members = List.copyOf(members);
         founders = List.copyOf(founders);
-        details = Objects.requireNonNullElse(details, Details.NONE);
     }
 
     /** Returns empty for anything but the JSON of {@link #json}. Unknown fields are ignored. */

@@ -92,7 +92,7 @@ public record PeerSurvey(PeerRequests peers, Duration timeout) {
         if (state != null) {
             return new Answer(url, Kind.STATE, state, "");
         } else if (response.status() == NOT_FOUND) {
-            return new Answer(url, Kind.NO_STATE, null, "it is etcd, Quoin before 1.3, or no peer port");
+            return new Answer(url, Kind.NO_STATE, null, "it is etcd, or no peer port");
         }
         // A proxy in front of a member that is gone has the same status as a member that starts.
         return new String(response.body(), UTF_8).startsWith(EtcdError.STOPPED.text())

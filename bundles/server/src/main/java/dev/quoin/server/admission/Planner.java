@@ -75,7 +75,7 @@ final class Planner {
         return Optional.of(new Step.SetAside(reason));
     }
 
-    /** A member that release 1.3.0 has forced reports the others as removed too, so their own quorum overrules a report. */
+    /** The stored state of a member that an older release has forced lists the others as removed too, so their own quorum overrules a report. */
     private static boolean isRemoved(View view) {
         boolean isAlone = view.has(Fact.NO_QUORUM) || (view.own().leader() == 0 && !view.has(Fact.BEFORE_RAFT));
         return view.has(Fact.REMOVED) || (isAlone && isReportedRemoved(view));
@@ -103,8 +103,7 @@ final class Planner {
         boolean starts = view.has(Fact.BEFORE_RAFT);
         for (PeerState other : view.states(Relation.COPY)) {
             boolean isSeen = view.mode() == Mode.LIST
-                    && !own.name().equals(other.name())
-                    && other.details().isReported();
+                    && !own.name().equals(other.name());
             boolean losesTie = !own.logIsAfter(other) && (starts || own.name().compareTo(other.name()) > 0);
             if (!isSeen || other.logIsAfter(own) || losesTie) {
                 String reason = "the data directory is a copy of that of "

@@ -161,11 +161,9 @@ final class VoteRules {
         List<ClusterMember> learners = view.members(ClusterMember::learner);
         List<ClusterMember> first = view.members(other -> hasJoinedByItself(other)
                 && !view.stateOf(other).map(state -> isDenied(view, state)).orElse(false));
-        // Another release would refuse a learner beyond the limit, and go on with other members than this one.
+        // A member that tells no state may be etcd, which would refuse a learner beyond the limit, and go on with other members.
         List<ClusterMember> doubtful = view.members(other -> (other.started() || !other.learner())
-                && !view.stateOf(other)
-                        .map(state -> state.details().takesMoreLearners())
-                        .orElse(false));
+                && view.stateOf(other).isEmpty());
         if (!holders.isEmpty()) {
             return Obstacle.NOT_REPLACED.with(Advice.describe(holders));
         } else if (view.own().clusterVersion().startsWith("3.3.")) {

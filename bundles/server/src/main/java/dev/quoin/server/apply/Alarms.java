@@ -28,11 +28,11 @@ public final class Alarms {
 
     /**
      * A field that etcd's {@code AlarmRequest} does not have. It marks an alarm as temporary: raised for a full disk or heap, and
-     * to be disarmed without an operator. etcd and release 1.0.0 skip the field.
+     * to be disarmed without an operator. etcd skips the field.
      */
     private static final int TEMPORARY_FIELD = 1000;
 
-    /** The value of a temporary alarm in its bucket, of which etcd and release 1.0.0 read only the keys. */
+    /** The value of a temporary alarm in its bucket, of which etcd reads only the keys. */
     private static final byte[] TEMPORARY_VALUE = {1};
 
     private final BooleanSupplier ignoresNone;

@@ -110,7 +110,7 @@ public final class Conditions {
                 membership.members(), self, member -> inquiry.ask(member, Question.of(PATH), reading));
     }
 
-    /** Empty without a valid response. etcd and earlier releases answer 404, and are taken to be free of every condition. */
+    /** Empty without a valid response. etcd answers 404, and is taken to be free of every condition. */
     private static Optional<Boolean> isFree(@Nullable PeerResponse response, Condition condition) {
         if (response == null || (response.status() != 200 && response.status() != 404)) {
             return Optional.empty();

@@ -8,20 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What another member runs. A member announces that in the headers of its response to {@code /quoin/hash} without an index, which every
- * release of Quoin refuses with status 400. etcd answers 404.
+ * What another member runs. A member announces that in the headers of its response to {@code /quoin/hash} without an index, which
+ * Quoin refuses with status 400. etcd answers 404.
  *
- * @param protocol its version of Quoin's own peer protocol
  * @param release its release of Quoin as it has sent it, or {@code etcd}; no behaviour depends on it
  */
-public record PeerSoftware(int protocol, String release) {
-    /** Accepts only a simple token that names the entry of its own login. Releases that send no header speak it. */
-    public static final int FIRST_PROTOCOL = 1;
+public record PeerSoftware(String release) {
+    /** Release 1.5.0 reads this, and otherwise issues simple tokens in a form that etcd refuses. */
+    private static final String PROTOCOL = "2";
 
-    /** Also accepts a simple token that names the entry before its login, as etcd does from 3.5 on. */
-    private static final int CURRENT_PROTOCOL = 2;
-
-    static final PeerSoftware ETCD = new PeerSoftware(0, "etcd");
+    static final PeerSoftware ETCD = new PeerSoftware("etcd");
 
     private static final String PROTOCOL_HEADER = "x-quoin-protocol";
     private static final String RELEASE_HEADER = "x-quoin-release";
@@ -30,7 +26,7 @@ public record PeerSoftware(int protocol, String release) {
 
     /** Returns the headers with which this member announces itself. */
     public static Map<String, String> ownHeaders() {
-        return Map.of(PROTOCOL_HEADER, Integer.toString(CURRENT_PROTOCOL), RELEASE_HEADER, Releases.OWN);
+        return Map.of(PROTOCOL_HEADER, PROTOCOL, RELEASE_HEADER, Releases.OWN);
     }
 
     /** The result is empty if the member does not answer, as while it starts or stops. */
@@ -42,11 +38,7 @@ public record PeerSoftware(int protocol, String release) {
         if (response == null || response.status() != BAD_REQUEST) {
             return response != null && response.status() == NOT_FOUND ? Optional.of(ETCD) : Optional.empty();
         }
-        Map<String, String> headers = response.headers();
-        return Optional.of(headers.getOrDefault(PROTOCOL_HEADER, Integer.toString(FIRST_PROTOCOL)))
-                .filter(version -> version.matches("\\d{1,9}"))
-                .map(version ->
-                        new PeerSoftware(Integer.parseInt(version), headers.getOrDefault(RELEASE_HEADER, "pre-1.0")));
+        return Optional.ofNullable(response.headers().get(RELEASE_HEADER)).map(PeerSoftware::new);
     }
 
     public boolean isEtcd() {

@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows the Quoin release of this member, and the one that each other member announced last, in the metrics and the log. No
- * behaviour depends on a release: that is what {@link ProtocolVersions} is for. Any thread.
+ * behaviour depends on a release. Any thread.
  */
 public final class Releases {
     /** The release that this bundle was built as. */
     public static final String OWN = own();
 
     /** The text becomes a metric's label. */
-    private static final Pattern VERSION = Pattern.compile("etcd|pre-1\\.0|\\d[\\w.+-]{0,63}");
+    private static final Pattern VERSION = Pattern.compile("etcd|\\d[\\w.+-]{0,63}");
 
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
 
@@ -42,7 +42,7 @@ public final class Releases {
         }
     }
 
-    /** Takes a member's answer to the question of {@link ProtocolVersions}. */
+    /** Takes a member's answer to the question of {@link PeerReleases}. */
     void answered(long id, PeerSoftware software) {
         String release = software.release();
         if (!VERSION.matcher(release).matches()) {

@@ -169,7 +169,7 @@ public final class NoSpaceAlarm {
         propose(request(AlarmAction.DEACTIVATE, owner), completion);
     }
 
-    /** Release 1.0.0 recorded the cause only in its own state file. After an upgrade, this tells the other members. */
+    /** An older directory may have the cause only in its state file, and not on the alarm. This tells the other members. */
     private void markAsTemporary() {
         boolean unmarked = alarms.get(AlarmType.NOSPACE).stream()
                 .anyMatch(alarm -> alarm.getMemberID() == memberId && !alarms.temporary(alarm));

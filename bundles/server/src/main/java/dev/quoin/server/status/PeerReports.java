@@ -24,7 +24,7 @@ final class PeerReports {
         return status(inquiry, member, StatusPages.PEER_PATH + "?brief=true");
     }
 
-    /** Asks for everything that the member can tell, which is less for etcd and for earlier releases. */
+    /** Asks for everything that the member can tell, which is less for etcd. */
     static CompletableFuture<Optional<Report>> full(MemberInquiry inquiry, ClusterMember member) {
         return status(inquiry, member, StatusPages.PEER_PATH)
                 .thenCompose(report -> report.filter(Report.EMPTY::equals).isPresent()
@@ -47,14 +47,7 @@ final class PeerReports {
         return PeerSoftware.ask(inquiry, member)
                 .thenCompose(software -> software.filter(PeerSoftware::isEtcd).isPresent()
                         ? inquiry.ask(member, Question.of("/version"), MemberInquiry.Reading.ofGood(PeerReports::etcd))
-                        : CompletableFuture.completedFuture(software.map(PeerReports::earlierRelease)));
-    }
-
-    private static Report earlierRelease(PeerSoftware software) {
-        return new Report(
-                Map.of(Report.MEMBER, Map.of("release", "Quoin " + software.release())),
-                List.of(),
-                List.of("its release does not report what it runs; use quoin status and quoin bundles on its machine"));
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
     private static Optional<Report> etcd(PeerResponse response) {

@@ -8,8 +8,8 @@
  *
  * <p>Not every member reports everything. In Karaf or another host, a member reports Quoin's bundles and those that
  * import its packages, without hashes. A member that waits for its deployment reports the row {@code gate}, and neither
- * filters nor authenticators. One without the bundle {@code operations} reports no bundles. Quoin 1.0.0 reports only
- * its release, so other members cannot tell that they lack its filters. etcd counts as lacking every filter and
+ * filters nor authenticators. One without the bundle {@code operations} reports no bundles.
+ * etcd counts as lacking every filter and
  * authenticator. A member that is down, hangs or is cut off causes a warning, after at most three seconds and two
  * election timeouts for each peer URL.
  */

@@ -43,7 +43,6 @@ final class Node {
     boolean appliedAll = true;
     boolean caughtUp = true;
     boolean served = true;
-    boolean takesMoreLearners = true;
     WriteCounters writes = AT_FORK;
     List<Fork> forks = List.of();
     Map<String, String> listed = list(1, 2, 3);
@@ -171,7 +170,7 @@ final class Node {
                         listed,
                         forceRequest,
                         served,
-                        takesMoreLearners));
+                        true));
     }
 
     /** These processes answer at their URLs, and those that have data and the right IDs are connected. All others are silent. */

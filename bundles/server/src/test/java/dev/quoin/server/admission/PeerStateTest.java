@@ -32,15 +32,16 @@ class PeerStateTest {
             List.of(),
             List.of(),
             Removal.REPLACED,
-            PeerState.Details.NONE);
+            PeerState.Details.withoutData(Map.of(), "f"));
 
     @Test
     void hasTheFormThatOtherReleasesRead() {
         String json = """
         {"self":{"id":-2,"peerUrls":["http://a:2380"],"learner":false,"name":"a","clientUrls":[]},"token":"t","phase":"ADMITTING",\
-        "process":5,"clusterId":6,"clusterVersion":"3.5.0","leader":-2,"members":[],"founders":[],"removal":"REPLACED"}""";
-        assertThat(STATE.json(true).replaceFirst("\"tokenHash\":\"\\w+\",", ""))
-                .startsWith(json.replaceFirst("}$", ",\"details\":"));
+        "process":5,"clusterId":6,"clusterVersion":"3.5.0","leader":-2,"members":[],"founders":[],"removal":"REPLACED",\
+        "details":{"logTerm":-1,"logIndex":-1,"appliedAll":false,"caughtUp":false,"writes":{"revision":-1,"authRevision":-1,"v2Index":-1},"forks":[],"listed":{},\
+        "forceRequest":"f","served":false,"takesMoreLearners":false}}""";
+        assertThat(STATE.json(true).replaceFirst("\"tokenHash\":\"\\w+\",", "")).isEqualTo(json);
         assertThat(PeerState.parse(
                         json.replace("\"token\"", "\"later\":1,\"token\"").getBytes(UTF_8)))
                 .contains(STATE);

@@ -163,8 +163,6 @@ class VoteRulesTest {
         addLearner(learner(4));
         assertThat(((Step.Add) m1.askedBy(m5, m2, m3, m4)).beyondLimit()).isTrue();
         assertThat(obstacle(m1.askedBy(m5, m2, m4))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
-        m3.takesMoreLearners = false;
-        assertThat(obstacle(m1.askedBy(m5, m2, m3, m4))).isEqualTo(Obstacle.TOO_MANY_LEARNERS);
     }
 
     @Test

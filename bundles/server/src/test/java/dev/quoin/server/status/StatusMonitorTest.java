@@ -214,18 +214,13 @@ class StatusMonitorTest {
     }
 
     @Test
-    void etcdLacksEveryFilterAndAnEarlierReleaseIsNotJudged() {
+    void etcdLacksEveryFilter() {
         filters.add(new FilterState("example", "guard", false, FilterState.Condition.ACTIVE, "", 0, 0, 0));
         add(2, path -> path.equals("/version") ? ok("{\"etcdserver\":\"3.4.23\"}") : NOT_FOUND);
-        add(
-                3,
-                path -> path.equals("/quoin/hash")
-                        ? new PeerResponse(400, Map.of("x-quoin-release", "1.0.0"), new byte[0])
-                        : NOT_FOUND);
 
         assertThat(compared())
-                .contains("'etcd 3.4.23','Quoin 1.0.0']", "['xodus','bbolt',null]", "['active','',null]")
-                .contains("'name':'m2','error':'','problems':['lacks", "'name':'m3','error':'','problems':[]");
+                .contains("'etcd 3.4.23']", "['xodus','bbolt']", "['active','']")
+                .contains("'name':'m2','error':'','problems':['lacks");
     }
 
     @Test

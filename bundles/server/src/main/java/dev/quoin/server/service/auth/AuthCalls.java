@@ -3,7 +3,6 @@ package dev.quoin.server.service.auth;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quoin.api.auth.AuditLog;
-import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.Login;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.AuthRequests;
@@ -31,8 +30,6 @@ import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.access.policy.Requirement;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.AllowedEntries;
-import dev.quoin.server.membership.PeerSoftware;
-import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.proposal.Guard;
 import dev.quoin.server.proposal.Proposals;
 import dev.quoin.server.proposal.ReadIndexes;
@@ -55,7 +52,6 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private final AuthorizationFilter filter;
     private final Guard guard;
     private final Proposals proposals;
-    private final ProtocolVersions protocols;
     private final ReadIndexes reads;
     private final Supplier<ResponseHeader> header;
     private final AuthQueries queries;
@@ -76,7 +72,6 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             Guard guard,
             Proposals proposals,
             AllowedEntries allowed,
-            ProtocolVersions protocols,
             ReadIndexes reads,
             Supplier<ResponseHeader> header,
             CompatibilityLevel level,
@@ -85,7 +80,6 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.filter = filter;
         this.guard = guard;
         this.proposals = proposals;
-        this.protocols = protocols;
         this.reads = reads;
         this.header = header;
         this.queries = new AuthQueries(level);
@@ -151,7 +145,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             propose(entry, reply, applied -> {
                 if (authorizer.store().state().revision() == login.revision()) {
                     boolean signed = !login.signedToken().isEmpty();
-                    String token = signed ? login.signedToken() : forAllMembers(login, applied.getToken());
+                    String token = signed ? login.signedToken() : applied.getToken();
                     reply.done(applied.toBuilder().setToken(token).build());
                 } else if (attempt < LOGIN_ATTEMPTS_MAX) {
                     login(request, reply, attempt + 1);
@@ -197,25 +191,6 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                     .setHeader(header.get())
                     .setToken(request.getPassword())
                     .build());
-        }
-    }
-
-    /**
-     * From 3.5 on, etcd accepts only a simple token that names the entry before its login, and a member that speaks
-     * {@link PeerSoftware#FIRST_PROTOCOL} only one that names the login's own. This release accepts both.
-     */
-    private String forAllMembers(Login login, String token) {
-        if (authorizer.rules() == CompatibilityLevel.V3_4 || !protocols.anyAt(PeerSoftware.FIRST_PROTOCOL)) {
-            return token;
-        }
-        String earlier = login.tokenPrefix() + "." + (authorizer.store().issuedAt(token) + 1);
-        return authorizer.store().identify(earlier) == null ? token : earlier;
-    }
-
-    /** Once the user root exists, so that auth can be enabled, polls the other members for the token form that they need. */
-    public void pollPeers() {
-        if (authorizer.store().state().rolesOf(AuthState.ROOT) != null) {
-            protocols.poll();
         }
     }
 

@@ -5,7 +5,6 @@ import dev.quoin.server.access.FilterSettings;
 import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.MemberDependencies;
-import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 
@@ -19,8 +18,7 @@ public final class AuthModule {
     private final AuthorizationFilter filter;
     private final AuthCalls service;
 
-    public AuthModule(
-            MemberContext member, RequestPipeline pipeline, Authorizer authorizer, ProtocolVersions protocols) {
+    public AuthModule(MemberContext member, RequestPipeline pipeline, Authorizer authorizer) {
         this.authorizer = authorizer;
         timer = pipeline.timer();
         authorizer.withdrawals().notifyOn(timer::now);
@@ -39,19 +37,16 @@ public final class AuthModule {
                 pipeline.guard(),
                 pipeline.proposals(),
                 pipeline.entries(),
-                protocols,
                 pipeline.reads(),
                 member::header,
                 member.level(),
                 dependencies.executors());
     }
 
-    /** Schedules the reloading of the JWT keys or, with simple tokens, the check of which token form the peers accept. */
+    /** Schedules the reloading of the JWT keys. */
     public void start() {
         if (authorizer.store().signsTokens()) {
             timer.every(KEY_RELOAD_MILLIS, filter::reloadKeys);
-        } else {
-            timer.every(RequestPipeline.POLL_MILLIS, service::pollPeers);
         }
     }
 

@@ -5,7 +5,7 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.membership.ProtocolVersions;
+import dev.quoin.server.membership.PeerReleases;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.membership.Releases;
 import dev.quoin.server.membership.Version;
@@ -24,7 +24,7 @@ public final class ClusterModule {
     private final RequestPipeline pipeline;
     private final ClusterService service;
     private final MembersHandler peerHandler;
-    private final ProtocolVersions protocols;
+    private final PeerReleases peerReleases;
     private final Transfers transfers;
     private final Downgrades downgrades;
     private final Releases releases;
@@ -65,7 +65,7 @@ public final class ClusterModule {
 
         releases = new Releases(member.meters());
         MemberInquiry inquiry = new MemberInquiry(member.peers(), member.clusterId(), timeout);
-        protocols = new ProtocolVersions(
+        peerReleases = new PeerReleases(
                 member.id(), membership, inquiry, member.transport()::activeSince, member.clock()::nanos, releases);
         publisher = new MemberPublisher(options, member.headers(), membership, proposals, pipeline.entries());
         MemberVersions others = new MemberVersions(member.peers(), member.clusterId(), timeout);
@@ -77,7 +77,7 @@ public final class ClusterModule {
     /** Schedules the checks of the members' versions and of a downgrade, and the retry of a refused publication. */
     public void start() {
         Timer timer = pipeline.timer();
-        timer.every(RequestPipeline.POLL_MILLIS, protocols::pollConnected);
+        timer.every(RequestPipeline.POLL_MILLIS, peerReleases::poll);
         timer.every(VERSION_MILLIS, () -> {
             publisher.publishRefused();
             versions.monitor();
@@ -113,10 +113,6 @@ public final class ClusterModule {
 
     public Promotions promotions() {
         return promotions;
-    }
-
-    public ProtocolVersions protocols() {
-        return protocols;
     }
 
     public Transfers transfers() {

@@ -119,7 +119,7 @@ public final class Promotions {
                 return switch (response.status()) {
                     case OK -> promotion;
                     case PRECONDITION_FAILED -> refusal;
-                    // etcd and earlier releases do not know the question.
+                    // etcd does not know the question.
                     case NOT_FOUND -> hasPublished(id) ? promotion : refusal;
                     default -> null;
                 };

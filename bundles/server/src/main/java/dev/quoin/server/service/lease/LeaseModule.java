@@ -1,7 +1,6 @@
 package dev.quoin.server.service.lease;
 
 import dev.quoin.api.server.Caller;
-import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.proposal.CaughtUp;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
@@ -18,7 +17,7 @@ public final class LeaseModule {
     private final Leases service;
     private final LeaseHandler peerHandler;
 
-    public LeaseModule(MemberContext member, RequestPipeline pipeline, ProtocolVersions protocols) {
+    public LeaseModule(MemberContext member, RequestPipeline pipeline) {
         this.member = member;
         this.pipeline = pipeline;
 
@@ -28,7 +27,6 @@ public final class LeaseModule {
         renewalQueue = new RenewalQueue(
                 member.loop(),
                 member.membership(),
-                protocols::runsEtcd,
                 renewals,
                 member.peers(),
                 pipeline.timer(),

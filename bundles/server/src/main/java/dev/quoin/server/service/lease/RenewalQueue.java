@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +79,6 @@ public final class RenewalQueue {
     public RenewalQueue(
             RaftLoop loop,
             Membership membership,
-            LongPredicate runsEtcd,
             Renewals renewals,
             PeerRequests peers,
             Timer timer,
@@ -90,7 +88,7 @@ public final class RenewalQueue {
         this.membership = membership;
         this.renewals = renewals;
         this.sender = new RenewalSender(peers, Duration.ofMillis(timeoutMillis));
-        this.connections = new RenewalConnections(membership, runsEtcd);
+        this.connections = new RenewalConnections();
         this.timer = timer;
         this.clock = clock;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -251,7 +249,7 @@ public final class RenewalQueue {
     /** Returns 0 if no batch may be sent now. */
     private int nextBatchSize() {
         if (!leaderTakesBatches) {
-            return sent.size() < connections.limit(leader) ? 1 : 0;
+            return sent.size() < connections.limit() ? 1 : 0;
         }
         boolean mayLinger = !sent.isEmpty() && queued.groups() < RenewalBatches.LEASES_MAX;
         boolean waits =

@@ -33,7 +33,7 @@ final class RenewalSender {
         /** No further renewal of this batch will be answered. */
         void ended();
 
-        /** The leader does not know Quoin's format. It runs etcd, or Quoin 1.0. */
+        /** The leader does not know Quoin's format. It runs etcd. */
         void unsupported();
     }
 

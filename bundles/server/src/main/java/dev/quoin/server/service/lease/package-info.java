@@ -23,9 +23,9 @@
  * stream ahead, as far as the memory budget allows, and answers them in order. The leader confirms all waiting renewals
  * with one read index. A follower forwards up to 2,048 renewals in one request to a Quoin leader. It sends a lone
  * renewal at once, and otherwise collects renewals for 2 ms for each request that is unanswered. To a leader that runs
- * etcd or Quoin 1.0 it sends one request for each lease, each on a connection of its own. It uses up to 10 connections
- * to an etcd leader for each millisecond of a round trip, within a range of 256 to 4,096. The followers of a Quoin 1.0
- * leader share 768 connections. Renewals of the same lease that wait at a follower are forwarded as one. When the
+ * etcd it sends one request for each lease, each on a connection of its own. It uses up to 10 connections
+ * to an etcd leader for each millisecond of a round trip, within a range of 256 to 4,096.
+ * Renewals of the same lease that wait at a follower are forwarded as one. When the
  * leader changes, the unanswered renewals go to the new leader at once, and the stream stays open.
  */
 @NullMarked

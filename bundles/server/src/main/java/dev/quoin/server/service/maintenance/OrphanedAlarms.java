@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Disarms a {@linkplain Alarms#temporary temporary} NOSPACE alarm whose own member cannot do so: that member has left the
  * cluster, or it does not answer while a quorum has room. Every member runs this on its timer's thread, because the leader may
- * be etcd or a release that does not know which alarms are temporary.
+ * be etcd, which does not know which alarms are temporary.
  *
- * <p>An alarm stays until an operator disarms it if its member was removed while it ran release 1.0.0, or if only
- * members of etcd and 1.0.0 received it. The others cannot tell such an alarm from the quota's.
+ * <p>An alarm stays until an operator disarms it if only members of etcd received it, or if it was stored without the mark
+ * and its member is gone. The others cannot tell such an alarm from the quota's.
  */
 public final class OrphanedAlarms implements Runnable {
 

@@ -74,7 +74,6 @@ class LeasesTest {
                         new RenewalQueue(
                                 scripted.loop,
                                 members.membership,
-                                id -> false,
                                 new Renewals(
                                         () -> state.keyValues.lessor(),
                                         new LessorTerm(),

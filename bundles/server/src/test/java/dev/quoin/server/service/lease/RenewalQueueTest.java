@@ -56,7 +56,6 @@ class RenewalQueueTest {
     private final LessorTerm primacy = new LessorTerm();
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> answers = new ArrayList<>();
-    private boolean leaderRunsEtcd = true;
     private KeyValueState state;
     private Renewals renewals;
     private RenewalQueue queue;
@@ -83,7 +82,6 @@ class RenewalQueueTest {
         queue = new RenewalQueue(
                 scripted.loop,
                 members.membership,
-                id -> leaderRunsEtcd,
                 renewals,
                 peers,
                 executors.timer("timer"),
@@ -138,15 +136,6 @@ class RenewalQueueTest {
             takeSent().forEach(request -> request.answer(404, new byte[0]));
         }
         assertThat(sent.size()).isEqualTo(2_000);
-    }
-
-    @Test
-    void theFollowersOfALargeClusterLeaveTheLeaderConnectionsForRaft() {
-        leaderRunsEtcd = false;
-        members.voters(4, 5);
-        renew(2_000);
-        takeSent().forEach(batch -> batch.answer(404, new byte[0]));
-        assertThat(sent).hasSize(768 / 4);
     }
 
     @Test

@@ -9,15 +9,16 @@ import dev.quoin.server.fixture.FakePeers;
 import java.net.URL;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ProtocolVersionsTest {
+class PeerReleasesTest {
     private static final String URL = "http://p:2";
 
     private long seconds;
     private final RecordingMeters meters = new RecordingMeters();
     private final FakePeers peers = new FakePeers();
-    private final ProtocolVersions protocols = new ProtocolVersions(
+    private final PeerReleases releases = new PeerReleases(
             1,
             new FakeMembers().voters(1, 2).membership,
             new MemberInquiry(peers, 0xabc, Duration.ofSeconds(1)),
@@ -25,40 +26,34 @@ class ProtocolVersionsTest {
             () -> seconds * 1_000_000_000,
             new Releases(meters));
 
-    @Test
-    void followsAMemberThroughItsUpgradeAndBack() {
-        assertThat(afterAnswer(400, Map.of())).isTrue();
-        assertThat(afterAnswer(503, Map.of())).isTrue();
-        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "2"))).isFalse();
-        peers.active(2, 7);
-        assertThat(afterAnswer(400, Map.of())).isTrue();
+    @BeforeEach
+    void connect() {
+        peers.active(2, 1);
     }
 
     @Test
-    void readsTheAnnouncedVersionAndIgnoresOneThatIsNoNumber() {
-        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "x"))).isFalse();
-        assertThat(afterAnswer(400, Map.of("x-quoin-protocol", "3"))).isFalse();
-        assertThat(protocols.anyAt(3)).isTrue();
+    void sendsTheProtocolThatTheLastReleaseReads() {
+        assertThat(PeerSoftware.ownHeaders()).containsEntry("x-quoin-protocol", "2");
     }
 
     @Test
     void asksAMemberOfEtcdOnceForEachConnection() {
-        assertThat(afterAnswer(404, Map.of())).isFalse();
+        afterAnswer(404, Map.of());
         seconds++;
-        protocols.poll();
+        releases.poll();
         assertThat(peers.asked).hasSize(1);
     }
 
     @Test
     void asksASilentMemberOnceASecondAndAtOnceWhenItConnects() {
-        protocols.poll();
-        protocols.poll();
+        releases.poll();
+        releases.poll();
         assertThat(peers.asked).hasSize(1);
         seconds++;
-        protocols.poll();
+        releases.poll();
         assertThat(peers.asked).hasSize(2);
         peers.active(2, 7);
-        protocols.poll();
+        releases.poll();
         assertThat(peers.asked).hasSize(3);
     }
 
@@ -69,17 +64,13 @@ class ProtocolVersionsTest {
         afterAnswer(404, Map.of());
         assertThat(shown("etcd")).isEqualTo(1);
         peers.active(2, 7);
-        afterAnswer(400, Map.of("x-quoin-protocol", "2"));
-        assertThat(shown("etcd")).isZero();
-        assertThat(shown("pre-1.0")).isEqualTo(1);
-        peers.active(2, 8);
         afterAnswer(503, Map.of());
-        assertThat(shown("pre-1.0")).isEqualTo(1);
-        afterAnswer(400, Map.of("x-quoin-protocol", "2", "x-quoin-release", "1.2.3"));
-        assertThat(shown("pre-1.0")).isZero();
+        assertThat(shown("etcd")).isEqualTo(1);
+        afterAnswer(400, Map.of("x-quoin-release", "1.2.3"));
+        assertThat(shown("etcd")).isZero();
         assertThat(shown("1.2.3")).isEqualTo(1);
         peers.active(2, 9);
-        afterAnswer(400, Map.of("x-quoin-protocol", "2", "x-quoin-release", "1\"}"));
+        afterAnswer(400, Map.of("x-quoin-release", "1\"}"));
         assertThat(shown("1.2.3")).isZero();
         assertThat(shown("1\"}")).isNaN();
     }
@@ -87,10 +78,10 @@ class ProtocolVersionsTest {
     @Test
     void asksForTheReleaseOnlyWhileAMemberIsConnected() {
         peers.active(2, 0);
-        protocols.pollConnected();
+        releases.poll();
         assertThat(peers.asked).isEmpty();
         peers.active(2, 7);
-        protocols.pollConnected();
+        releases.poll();
         assertThat(peers.asked).hasSize(1);
     }
 
@@ -99,19 +90,19 @@ class ProtocolVersionsTest {
         peers.answers(URL, request -> {
             throw new IllegalStateException("injected");
         });
-        protocols.poll();
+        releases.poll();
         seconds++;
-        assertThat(afterAnswer(400, Map.of())).isTrue();
+        afterAnswer(404, Map.of());
+        assertThat(shown("etcd")).isEqualTo(1);
     }
 
     private double shown(String release) {
         return meters.gauge("quoin_network_peer_release Remote 2 release " + release);
     }
 
-    private boolean afterAnswer(int status, Map<String, String> headers) {
+    private void afterAnswer(int status, Map<String, String> headers) {
         peers.answers(URL, request -> new PeerResponse(status, headers, new byte[0]));
         seconds++;
-        protocols.poll();
-        return protocols.anyAt(PeerSoftware.FIRST_PROTOCOL);
+        releases.poll();
     }
 }
