@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The record {@code sizes} in {@link Bucket#LOCAL}, written with every batch, which saves a start from walking
  * {@link Bucket#KEY}. Its format is in {@code bundles/backend/FORMAT.md}.
  *
- * <p>Builds before 1.0.0 write to a store without updating it. Revisions are only appended and deleted, so the record still holds if
+ * <p>An older store may have been written without updating it. Revisions are only appended and deleted, so the record still holds if
  * no revision follows {@code lastRevision} and their number is unchanged.
  */
 final class SizeRecord {

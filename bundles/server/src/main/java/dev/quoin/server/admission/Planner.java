@@ -102,8 +102,7 @@ final class Planner {
         PeerState own = view.own();
         boolean starts = view.has(Fact.BEFORE_RAFT);
         for (PeerState other : view.states(Relation.COPY)) {
-            boolean isSeen = view.mode() == Mode.LIST
-                    && !own.name().equals(other.name());
+            boolean isSeen = view.mode() == Mode.LIST && !own.name().equals(other.name());
             boolean losesTie = !own.logIsAfter(other) && (starts || own.name().compareTo(other.name()) > 0);
             if (!isSeen || other.logIsAfter(own) || losesTie) {
                 String reason = "the data directory is a copy of that of "

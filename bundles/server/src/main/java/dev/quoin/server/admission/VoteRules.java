@@ -161,9 +161,10 @@ final class VoteRules {
         List<ClusterMember> learners = view.members(ClusterMember::learner);
         List<ClusterMember> first = view.members(other -> hasJoinedByItself(other)
                 && !view.stateOf(other).map(state -> isDenied(view, state)).orElse(false));
-        // A member that tells no state may be etcd, which would refuse a learner beyond the limit, and go on with other members.
-        List<ClusterMember> doubtful = view.members(other -> (other.started() || !other.learner())
-                && view.stateOf(other).isEmpty());
+        // A member that tells no state may be etcd, which would refuse a learner beyond the limit, and go on with other
+        // members.
+        List<ClusterMember> doubtful = view.members(other ->
+                (other.started() || !other.learner()) && view.stateOf(other).isEmpty());
         if (!holders.isEmpty()) {
             return Obstacle.NOT_REPLACED.with(Advice.describe(holders));
         } else if (view.own().clusterVersion().startsWith("3.3.")) {

@@ -178,7 +178,7 @@ public final class MembershipFiles {
 
     /** Returns the {@link DataDirectory#forceRequest} that the member has accepted, and that its next start carries out. */
     public Optional<AcceptedForce> forced() throws IOException {
-        // Release 1.3.0 leaves the file empty.
+        // An older directory may have the file empty.
         return Optional.ofNullable(files.text(FORCED))
                 .map(text -> parse(text, AcceptedForce.class).orElse(new AcceptedForce(0, WriteCounters.UNKNOWN)));
     }

@@ -161,16 +161,7 @@ final class Node {
                 founders,
                 removal,
                 new PeerState.Details(
-                        2,
-                        logIndex,
-                        appliedAll,
-                        caughtUp,
-                        writes,
-                        forks,
-                        listed,
-                        forceRequest,
-                        served,
-                        true));
+                        2, logIndex, appliedAll, caughtUp, writes, forks, listed, forceRequest, served, true));
     }
 
     /** These processes answer at their URLs, and those that have data and the right IDs are connected. All others are silent. */

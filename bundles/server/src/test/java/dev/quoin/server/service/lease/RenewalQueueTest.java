@@ -80,13 +80,7 @@ class RenewalQueueTest {
                 new LeaseCheckpoints(state.keyValues::lessor, proposals, false),
                 clock);
         queue = new RenewalQueue(
-                scripted.loop,
-                members.membership,
-                renewals,
-                peers,
-                executors.timer("timer"),
-                clock,
-                7_000);
+                scripted.loop, members.membership, renewals, peers, executors.timer("timer"), clock, 7_000);
         scripted.leads(2);
     }
 
