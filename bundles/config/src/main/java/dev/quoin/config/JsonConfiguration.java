@@ -1,6 +1,7 @@
 package dev.quoin.config;
 
 import dev.quoin.client.Keys;
+import dev.quoin.os.Text;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonValue;
@@ -31,6 +32,14 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
     private static final Pattern STRING_OR_COMMENT =
             Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"?|//[^\r\n]*+|/\\*.*?(?:\\*/|\\z)", Pattern.DOTALL);
 
+    static String decode(byte[] value) throws InvalidConfigurationException {
+        try {
+            return Text.decode(value);
+        } catch (IOException e) {
+            throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
+        }
+    }
+
     static JsonConfiguration parse(String text) throws InvalidConfigurationException {
         if (text.length() > CHARACTERS_MAX) {
             throw new InvalidConfigurationException("it has more than " + CHARACTERS_MAX + " characters");
@@ -59,7 +68,7 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
     }
 
     private static JsonObject object(String text) throws InvalidConfigurationException {
-        String json = withoutComments(text.startsWith("\uFEFF") ? text.substring(1) : text);
+        String json = withoutComments(text);
         try (JsonParser parser = Json.createParser(new StringReader(json))) {
             parser.next();
             JsonObject object = parser.getObject();

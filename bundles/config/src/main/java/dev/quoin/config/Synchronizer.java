@@ -1,5 +1,7 @@
 package dev.quoin.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Keys;
 import dev.quoin.config.Report.Checked;
@@ -63,7 +65,8 @@ final class Synchronizer {
         state.get(Section.VALUES).forEach((pid, text) -> {
             try {
                 rules.check(pid);
-                good.put(pid, JsonConfiguration.parse(text));
+                // Release 1.5.0 stored a text with its byte order mark.
+                good.put(pid, JsonConfiguration.parse(JsonConfiguration.decode(text.getBytes(UTF_8))));
             } catch (InvalidConfigurationException e) {
                 LOG.error("refused the saved configuration {}: {}", Keys.quoted(Keys.of(pid)), e.getMessage());
             }
@@ -150,10 +153,7 @@ final class Synchronizer {
         JsonConfiguration last = configurations.get(pid);
         try {
             rules.check(pid);
-            if (!entry.getValue().isValidUtf8()) {
-                throw new InvalidConfigurationException("it is not UTF-8");
-            }
-            String text = entry.getValue().toStringUtf8();
+            String text = JsonConfiguration.decode(entry.getValue().toByteArray());
             if (last == null || !last.text().equals(text)) {
                 configurations.put(pid, JsonConfiguration.parse(text));
                 LOG.info("took the configuration {} of revision {}", pid, entry.getModRevision());

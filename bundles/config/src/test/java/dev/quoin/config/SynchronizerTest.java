@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.client.Keys;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -68,8 +69,9 @@ final class SynchronizerTest {
 
     @Test
     void readsTypesCommentsAndAByteOrderMark() throws Exception {
-        JsonConfiguration read = JsonConfiguration.parse(
-                "\uFEFF{ // why\r\n\"port:Integer\": 80, \"url\": \"http://a/*\", \"l\": [1, 2], \":configurator:policy\": \"force\"}");
+        JsonConfiguration read = JsonConfiguration.parse(JsonConfiguration.decode(
+                "\uFEFF{ // why\r\n\"port:Integer\": 80, \"url\": \"http://a/*\", \"l\": [1, 2], \":configurator:policy\": \"force\"}"
+                        .getBytes(StandardCharsets.UTF_16LE)));
         assertThat(read.properties())
                 .hasSize(3)
                 .containsEntry("port", 80)

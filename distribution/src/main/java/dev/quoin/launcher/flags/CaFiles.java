@@ -3,10 +3,10 @@ package dev.quoin.launcher.flags;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.FileModes;
+import dev.quoin.os.Text;
 import dev.quoin.settings.flags.Level;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -64,10 +64,10 @@ final class CaFiles {
         Path directory = Path.of(settings.text("data-dir"), "fixtures");
         Path file = directory.resolve(side + "-ca.pem");
         try {
-            String both = Files.readString(Path.of(first), StandardCharsets.ISO_8859_1) + "\n"
-                    + Files.readString(Path.of(second), StandardCharsets.ISO_8859_1);
+            String both = Text.ofPem(Files.readAllBytes(Path.of(first))) + "\n"
+                    + Text.ofPem(Files.readAllBytes(Path.of(second)));
             Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
-            return Files.writeString(file, both, StandardCharsets.ISO_8859_1).toString();
+            return Files.writeString(file, both).toString();
         } catch (IOException e) {
             throw new Refusal(
                     Form.FATAL,

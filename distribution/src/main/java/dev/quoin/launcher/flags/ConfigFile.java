@@ -3,6 +3,7 @@ package dev.quoin.launcher.flags;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.os.FailureText;
+import dev.quoin.os.Text;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Kind;
 import dev.quoin.settings.flags.Settings;
@@ -66,7 +67,7 @@ final class ConfigFile {
     List<Warning> read() throws Refusal {
         try {
             List<Node> documents = new ArrayList<>();
-            Node root = YamlDocument.parse(bytes(), documents::add, this::warnOfLaterDocument);
+            Node root = YamlDocument.parse(text(), documents::add, this::warnOfLaterDocument);
             if (root instanceof MappingNode mapping) {
                 read(mapping, "");
             } else if (root != null && !YamlScalar.isNull(root)) {
@@ -93,13 +94,13 @@ final class ConfigFile {
         return String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
     }
 
-    private byte[] bytes() throws Refusal {
+    private String text() throws Refusal {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
                 throw new Refusal(Form.VERIFY, "read " + path + ": a configuration file may have at most 1 MiB");
             }
-            return bytes;
+            return Text.decode(bytes);
         } catch (NoSuchFileException e) {
             throw new Refusal(Form.VERIFY, "open " + path + ": no such file or directory");
         } catch (AccessDeniedException e) {

@@ -1,11 +1,6 @@
 package dev.quoin.launcher.flags;
 
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -30,7 +25,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.scanner.ScannerException;
 
 /**
- * The first document of a YAML file, with the syntax that etcd's reader accepts: UTF-8, or UTF-16 with a byte order mark, and
+ * The first document of a YAML file, with the syntax that etcd's reader accepts:
  * tabs anywhere but in the indentation of a block. Scalars stay text; {@link YamlScalar} types them.
  */
 final class YamlDocument {
@@ -47,8 +42,8 @@ final class YamlDocument {
      * @param each receives every document that can be parsed
      * @param onMore runs if a later document has content, which etcd ignores even if it is no YAML
      */
-    static @Nullable Node parse(byte[] bytes, Consumer<Node> each, Runnable onMore) {
-        StringBuilder text = new StringBuilder(withPlainSpaces(decode(bytes)));
+    static @Nullable Node parse(String content, Consumer<Node> each, Runnable onMore) {
+        StringBuilder text = new StringBuilder(withPlainSpaces(content));
         List<ScannerException> indentingTabs = new ArrayList<>();
         for (int runs = 0; ; runs++) {
             try {
@@ -171,18 +166,5 @@ final class YamlDocument {
     /** Text from a web page has no-break spaces, which YAML would take for part of a key. */
     private static String withPlainSpaces(String text) {
         return LINE_START.matcher(text).replaceAll(start -> start.group().replaceAll("[\\h&&[^\\t]]", " "));
-    }
-
-    private static String decode(byte[] bytes) {
-        boolean utf16 = bytes.length > 1 && ((bytes[0] == -1 && bytes[1] == -2) || (bytes[0] == -2 && bytes[1] == -1));
-        Charset charset = utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        CharBuffer decoded = CharBuffer.allocate(bytes.length);
-        CoderResult result = charset.newDecoder().decode(ByteBuffer.wrap(bytes), decoded, true);
-        String text = decoded.flip().toString();
-        if (result.isError() || text.indexOf(0) >= 0) {
-            long line = result.isError() ? text.chars().filter(c -> c == '\n').count() + 1 : 1;
-            throw new YAMLException("line " + line + ": the file is not valid " + charset + "; save it as UTF-8");
-        }
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 }

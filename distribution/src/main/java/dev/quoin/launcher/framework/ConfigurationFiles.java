@@ -4,16 +4,14 @@ import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.os.FailureText;
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -27,7 +25,7 @@ public final class ConfigurationFiles {
     private static final String SET_BY_FLAGS = "dev\\.quoin\\.(member|endpoint|log|proxy)([.~].*)?";
 
     private static final int BYTES_MAX = 4 << 20;
-    private static final Pattern ODD_SPACE = Pattern.compile("[\\p{Zs}\\u200B\\u2060]");
+    private static final Pattern ODD_SPACE = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF]");
     private static final Pattern INDENT = Pattern.compile("\\s*+");
     private static final Pattern COMMENT = Pattern.compile("\\s*+[#!]");
 
@@ -74,7 +72,6 @@ public final class ConfigurationFiles {
         return found;
     }
 
-    /** Reads UTF-8, or what Windows tools write: a byte order mark, UTF-16, or Windows-1252. */
     static String text(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
@@ -83,12 +80,7 @@ public final class ConfigurationFiles {
         if (bytes.length > BYTES_MAX) {
             throw new IOException("it is larger than " + (BYTES_MAX >> 20) + " MiB");
         }
-        boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        boolean valid = utf16 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
-        return valid || text.startsWith("\uFEFF")
-                ? text.replace("\uFEFF", "")
-                : new String(bytes, Charset.forName("windows-1252"));
+        return Text.decode(bytes);
     }
 
     /** Replaces no-break and zero-width spaces, which come with text that is copied from a web page, by ordinary ones. */

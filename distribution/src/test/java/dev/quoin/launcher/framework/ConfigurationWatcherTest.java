@@ -117,10 +117,17 @@ final class ConfigurationWatcherTest implements ConfigurationWatcher.Target {
                 "_# c:\\\nrule_=a_é"
             })
     void noBreakSpacesCountOnlyInsideAValue(String text) throws Exception {
-        for (String charset : List.of("UTF-8", "UTF-16", "windows-1252")) {
+        for (String charset : List.of("UTF-8", "UTF-16")) {
             Files.writeString(file, text.replace('_', '\u00a0'), Charset.forName(charset));
             assertThat(ConfigurationFiles.read(file)).isEqualTo(Map.of("rule", "a\u00a0é"));
         }
+    }
+
+    @Test
+    void aFileInACodePageIsRefusedWithItsNameAndLine() throws Exception {
+        Files.writeString(file, "a = 1\nrule = é\n", Charset.forName("windows-1252"));
+        assertThatThrownBy(() -> ConfigurationFiles.read(file))
+                .hasMessageContainingAll(file.toString(), "line 2", "save it as UTF-8");
     }
 
     private void scan(int times) {

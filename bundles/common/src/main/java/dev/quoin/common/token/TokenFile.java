@@ -1,8 +1,6 @@
 package dev.quoin.common.token;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,10 +21,12 @@ public final class TokenFile {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(BYTES_MAX + 1);
         }
-        // Windows PowerShell redirects output as UTF-16, with a byte order mark.
-        boolean utf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
-        String token =
-                new String(bytes, utf16 ? UTF_16 : UTF_8).replace("\uFEFF", "").strip();
+        String token;
+        try {
+            token = Text.decode(bytes).strip();
+        } catch (IOException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
         if (bytes.length > BYTES_MAX || !token.matches("[!-~]+")) {
             throw new IOException(file + " does not hold one token of at most 64 KiB");
         }

@@ -1,8 +1,7 @@
 package dev.quoin.deploy.format;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quoin.os.FailureText;
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -65,16 +64,14 @@ public final class SigningKeys {
         return keys;
     }
 
-    /** Returns a file's text without comments. Dropping zero bytes makes the keys of a UTF-16 file readable too. */
+    /** Returns a file's text without comments. */
     private static String read(String file) throws DeployException {
         if (PRIVATE.matcher(file).find()) {
             throw new DeployException("a private key was given in place of a file name;"
                     + " give the path of a key file, and give members only the public key");
         }
         try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return new String(in.readNBytes(FILE_BYTES_MAX), UTF_8)
-                    .replace("\0", "")
-                    .replaceAll("#.*", "");
+            return Text.ofPem(in.readNBytes(FILE_BYTES_MAX)).replaceAll("#.*", "");
         } catch (NoSuchFileException e) {
             throw new DeployException("the key file " + file + " does not exist", e);
         } catch (IOException | InvalidPathException e) {

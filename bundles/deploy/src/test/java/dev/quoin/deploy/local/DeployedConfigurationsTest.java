@@ -8,6 +8,7 @@ import dev.quoin.deploy.format.Setting;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,6 +96,16 @@ final class DeployedConfigurationsTest {
         configurations.write(content, List.of("app"));
         assertThat(stored).containsOnlyKeys("app");
         assertThat(stored.get("app").get("key")).isNull();
+    }
+
+    @Test
+    void aSecretEndsWithItsLastLineThatIsNotBlank(@TempDir Path directory) throws Exception {
+        Content content = withSecret(directory);
+        for (String end : List.of("", "\r", "\r\n", "\n\n", "\n  \n")) {
+            Files.writeString(directory.resolve("key"), "a\nä " + end, StandardCharsets.UTF_16);
+            configurations.write(content, List.of("app"));
+            assertThat(delivered(reference())).containsEntry("key", "a\nä ");
+        }
     }
 
     private static Content withSecret(Path directory) throws IOException {

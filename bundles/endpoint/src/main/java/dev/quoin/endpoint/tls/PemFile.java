@@ -4,9 +4,9 @@ import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.PemBlock;
 import dev.quoin.gocompat.pem.PrivateKeys;
+import dev.quoin.os.Text;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -64,7 +64,7 @@ final class PemFile {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new TlsFilesException("tls: failed to parse private key in " + path, e);
         }
-        if (new String(raw, StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
+        if (Text.ofPem(raw).contains("ENCRYPTED")) {
             throw new TlsFilesException("tls: failed to parse private key in " + path
                     + ": it is encrypted; remove the passphrase with openssl pkey");
         }

@@ -1,6 +1,6 @@
 package dev.quoin.gocompat.pem;
 
-import java.nio.charset.StandardCharsets;
+import dev.quoin.os.Text;
 import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -15,7 +15,7 @@ public record PemBlock(String label, String base64) {
 
     /** Ignores the text around the blocks, and blocks with headers, as OpenSSL's older encrypted keys have. Takes linear time. */
     public static List<PemBlock> all(byte[] file) {
-        return BLOCK.matcher(new String(file, StandardCharsets.ISO_8859_1))
+        return BLOCK.matcher(Text.ofPem(file))
                 .results()
                 .map(block -> new PemBlock(block.group(1), block.group(2)))
                 .toList();

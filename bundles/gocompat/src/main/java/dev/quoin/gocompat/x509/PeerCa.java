@@ -3,8 +3,8 @@ package dev.quoin.gocompat.x509;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.PemBlock;
 import dev.quoin.gocompat.pem.PrivateKeys;
+import dev.quoin.os.Text;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -74,11 +74,9 @@ public final class PeerCa {
 
     /** Reads a file, whose certificates and keys may be in any order. The error says what is wrong, and quotes nothing of it. */
     public static PeerCa read(Path file) throws IOException {
-        // Without its zero bytes, the UTF-16 that Windows PowerShell writes is ASCII.
-        String text = new String(Pem.read(file), StandardCharsets.ISO_8859_1).replace("\0", "");
-        byte[] pem = text.getBytes(StandardCharsets.ISO_8859_1);
+        byte[] pem = Pem.read(file);
         List<PemBlock> blocks = PemBlock.all(pem);
-        if (blocks.isEmpty() || blocks.size() != text.split("-----BEGIN ", -1).length - 1) {
+        if (blocks.isEmpty() || blocks.size() != Text.ofPem(pem).split("-----BEGIN ", -1).length - 1) {
             throw new IOException(
                     file + " is incomplete or is not PEM; copy the whole file that 'quoin peer-ca create' made");
         }

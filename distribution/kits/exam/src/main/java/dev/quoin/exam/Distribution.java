@@ -4,6 +4,7 @@ import dev.quoin.common.karaf.FeatureFile;
 import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.common.karaf.FeatureFile.Feature;
 import dev.quoin.gocompat.flags.Spaces;
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -86,7 +87,8 @@ public final class Distribution {
     /** Those of {@code etc/features.cfg}. */
     List<String> defaultFeatures() {
         try {
-            return Files.readAllLines(home.resolve("etc/features.cfg")).stream()
+            return Text.decode(Files.readAllBytes(home.resolve("etc/features.cfg")))
+                    .lines()
                     .map(line -> line.replaceFirst("#.*", ""))
                     .flatMap(line -> Stream.of(line.split(",|" + Spaces.ANY, -1)))
                     .filter(name -> !name.isEmpty())

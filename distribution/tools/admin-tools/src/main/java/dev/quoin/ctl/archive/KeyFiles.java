@@ -1,11 +1,10 @@
 package dev.quoin.ctl.archive;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quoin.archiver.encryption.PrivateKeys;
 import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.os.FailureText;
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ final class KeyFiles {
 
     private static String read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(BYTES_MAX), UTF_8);
+            return Text.decode(in.readNBytes(BYTES_MAX));
         } catch (IOException e) {
             throw new IOException("cannot read the key file " + file + ": " + FailureText.of(e, file), e);
         }

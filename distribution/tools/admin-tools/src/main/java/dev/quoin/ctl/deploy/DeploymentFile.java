@@ -1,7 +1,5 @@
 package dev.quoin.ctl.deploy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -11,10 +9,10 @@ import dev.quoin.deploy.format.Trial;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.gocompat.flags.Spaces;
+import dev.quoin.os.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -163,13 +161,15 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
     }
 
     private static String decode(byte[] bytes) throws DeployException {
-        boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : UTF_8);
-        if (bytes.length > BYTES_MAX || text.indexOf(0) >= 0) {
-            throw new DeployException(
-                    "it is not a UTF-8 text file of at most 1 MiB; give the YAML file that lists the jars");
+        if (bytes.length > BYTES_MAX) {
+            throw new DeployException("it is larger than 1 MiB; give the YAML file that lists the jars");
         }
-        return text.replace("\uFEFF", "").replaceAll("\r+\n?", "\n");
+        try {
+            // Files that were joined have a byte order mark in the middle.
+            return Text.decode(bytes).replace("\uFEFF", "").replaceAll("\r+\n?", "\n");
+        } catch (IOException e) {
+            throw new DeployException(e.getMessage() + ", or give the YAML file that lists the jars", e);
+        }
     }
 
     /** Text that was copied from a web page has no-break spaces, and editors insert tabs, where YAML needs spaces. */
@@ -284,9 +284,7 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
         if (!(node instanceof ScalarNode scalar)) {
             throw at(node, what + " must be a single value");
         }
-        if (scalar.getValue().contains("\uFFFD")) {
-            throw at(node, "the text is not UTF-8; save the file as UTF-8");
-        } else if (scalar.isPlain() && scalar.getValue().matches("[\\p{Pi}\u201E].*[\\p{Pi}\\p{Pf}]")) {
+        if (scalar.isPlain() && scalar.getValue().matches("[\\p{Pi}\u201E].*[\\p{Pi}\\p{Pf}]")) {
             throw at(node, "the value has typographic quotes; write straight ones");
         }
         return scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue();

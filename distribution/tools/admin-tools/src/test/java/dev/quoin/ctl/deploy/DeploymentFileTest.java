@@ -78,7 +78,7 @@ final class DeploymentFileTest {
         }
         assertThat(parse(TEXT.getBytes(StandardCharsets.UTF_16))).isEqualTo(content);
         assertThatThrownBy(() -> parse(TEXT.getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageContaining("line 7: the text is not UTF-8");
+                .hasMessageContaining("line 7: the text is neither UTF-8");
     }
 
     @Test

@@ -59,7 +59,13 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
         String field = "spec.clientAuthSecret";
         SecretData user =
                 new SecretData(objects.secret(field, spec.authSecret(), List.of("username", "password")), field);
-        return new EtcdAdmin.Login(user.optional("username"), user.optional("password"));
+        try {
+            return new EtcdAdmin.Login(user.optional("username"), user.optional("password"));
+        } catch (IOException e) {
+            throw new InvalidSpecException(
+                    field,
+                    "the username or the password in Secret " + spec.authSecret() + " is not text; save it as UTF-8");
+        }
     }
 
     Observation observe(

@@ -1,7 +1,6 @@
 package dev.quoin.operator.runtime;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.quoin.os.Text;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -32,11 +31,13 @@ public final class SecretData {
     }
 
     /** Empty if the key is missing. Editors and {@code echo} add byte order marks and line ends, which are dropped. */
-    public String optional(String key) {
+    public String optional(String key) throws IOException {
         String value = secret.getData() == null ? "" : secret.getData().getOrDefault(key, "");
-        return new String(Base64.getDecoder().decode(value), UTF_8)
-                .replaceFirst("^\uFEFF", "")
-                .strip();
+        try {
+            return Text.decode(Base64.getDecoder().decode(value)).strip();
+        } catch (IOException e) {
+            throw problem("has an unreadable key " + key + ": " + e.getMessage());
+        }
     }
 
     public String required(String key) throws IOException {
