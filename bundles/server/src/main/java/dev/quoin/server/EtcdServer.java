@@ -33,6 +33,7 @@ import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.VersionState;
+import dev.quoin.server.raft.Applier;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.TickAdvance;
 import dev.quoin.server.service.MemberContext;
@@ -63,7 +64,7 @@ final class EtcdServer implements AutoCloseable {
 
     private final MemberOptions options;
     private final MemberEvents events;
-    private final EntryApplier applier;
+    private final Applier applier;
     private final Disk disk;
     private final MemberEvents.Observer observer;
     private final Quota quota;
@@ -119,7 +120,12 @@ final class EtcdServer implements AutoCloseable {
                 new Integrity.Service(() -> ready() && apart().isEmpty(), this::fence, this::standApart);
         integrity = new Integrity(options, level, dependencies, checked, headers, paths, service);
         events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
-        applier = applier(dependencies, booted, txns, slow);
+        applier = booted.migrations()
+                .replayAfter(
+                        booted.snapshot().index(),
+                        applier(dependencies, booted, txns, slow),
+                        state::tree,
+                        () -> state.membership().versions().requestSnapshot());
         disk = dependencies.disk();
         integrity.resume();
         if (booted.imported() != null) {
@@ -381,7 +387,6 @@ final class EtcdServer implements AutoCloseable {
                 state.applied(),
                 state.hashes(),
                 booted.snapshot().confState(),
-                booted.earlierReleaseUntil(),
                 new EntryApplier.PeerSide(
                         booted.memberId(), peers.transport(), options.cluster().maxLearners()),
                 snapshot -> {

@@ -98,7 +98,6 @@ class AppliedEntriesTest {
                             new AppliedIndex(0),
                             new AppliedHashes(() -> state.keyValues),
                             configuration,
-                            0,
                             new EntryApplier.PeerSide(1, new FakePeers(), 1),
                             snapshot -> {}),
                     rafts,

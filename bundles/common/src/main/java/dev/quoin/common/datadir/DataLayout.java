@@ -75,11 +75,9 @@ public final class DataLayout {
     public static final String FORKS = "forks";
     public static final String LISTED_AS = "listed-as";
 
-    // Builds before 1.0.0 have these four in place of the state file.
+    // Copies of two fields of the state file, which outlast damage to it.
     public static final String FENCED = "fenced";
     public static final String OWED = "owed";
-    public static final String REBUILT = "rebuilt";
-    public static final String UPGRADED = "upgraded";
 
     /** The content of {@link #DEPARTURE} before an embedded member asks for its removal. */
     public static final String LEAVING = "leaving";

@@ -8,8 +8,6 @@ import dev.quoin.api.v2store.V2Store;
 /**
  * etcd 3.5 refuses by mistake every update of a v2 directory, which is how its TTL is changed. All members must agree, so from
  * that cluster version on it is refused here too.
- *
- * <p>Earlier releases of Quoin applied it; {@code MemberState.earlierReleaseUntil} tells which entries are theirs.
  */
 final class DirectoryUpdates {
     private static final int NOT_A_FILE = 102;

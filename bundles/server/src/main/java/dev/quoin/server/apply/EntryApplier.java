@@ -88,11 +88,7 @@ public final class EntryApplier implements Applier {
         void restore(Snapshot snapshot) throws IOException;
     }
 
-    /**
-     * What the applier works on.
-     *
-     * @param earlierReleaseUntil see {@link DirectoryUpdates}
-     */
+    /** What the applier works on. */
     public record State(
             Supplier<StateStore> store,
             Supplier<V2Store> tree,
@@ -101,7 +97,6 @@ public final class EntryApplier implements Applier {
             AppliedIndex appliedIndex,
             AppliedHashes hashes,
             ConfState confState,
-            long earlierReleaseUntil,
             PeerSide peers,
             Restorer restorer) {}
 
@@ -131,7 +126,7 @@ public final class EntryApplier implements Applier {
         this.hashes = state.hashes();
         this.membership = state.membership();
         this.requests = requests;
-        this.v2 = new V2Applier(state.tree(), state.membership(), state.earlierReleaseUntil());
+        this.v2 = new V2Applier(state.tree(), state.membership());
         v2.load(store.get());
         this.confChanges = new ConfChangeApplier(
                 state.membership(),
@@ -155,7 +150,6 @@ public final class EntryApplier implements Applier {
             from = to;
         }
         Entry last = entries.get(entries.size() - 1);
-        v2.applied(last.index());
         events.applied(last.index(), last.term(), confChanges.confState());
     }
 

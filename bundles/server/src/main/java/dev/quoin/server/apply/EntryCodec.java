@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
  * Tells the two forms of a normal entry apart: etcd's {@code InternalRaftRequest}, and the raw v2 {@code Request} that
  * begins with its id (field 1) and its method (field 2). A lenient parser would take some v2 requests for the former.
  */
-final class EntryCodec {
+public final class EntryCodec {
 
     private static final Set<String> METHODS = Set.of("GET", "QGET", "PUT", "POST", "DELETE", "SYNC");
     private static final int METHOD_BYTES_MAX = 6;
@@ -26,7 +26,7 @@ final class EntryCodec {
     private EntryCodec() {}
 
     /** Whether the data is a raw v2 request. */
-    static boolean isV2(byte[] data) {
+    public static boolean isV2(byte[] data) {
         if (data.length < 4 || data[0] != ID_TAG) {
             return false;
         }

@@ -49,7 +49,7 @@ public final class OfflineApplier implements AutoCloseable {
         membership.versions().setOwn(EtcdRelease.of(version).orElse(EtcdRelease.V3_4));
         Alarms alarms = new Alarms(() -> membership.appliesFrom(CompatibilityLevel.V3_5));
         alarms.load(store);
-        v2 = new V2Applier(() -> tree, membership, 0);
+        v2 = new V2Applier(() -> tree, membership);
         auth = auths.open(store, AuthOptions.DEFAULTS);
         // The log does not record the member's options. With these a restored member loses nothing: its next compaction
         // drops any tombstone kept here, and it raises a lease to its own minimum TTL. No hash depends on them.

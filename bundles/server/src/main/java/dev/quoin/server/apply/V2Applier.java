@@ -3,7 +3,6 @@ package dev.quoin.server.apply;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.Request;
@@ -21,13 +20,10 @@ final class V2Applier {
 
     private final Supplier<V2Store> tree;
     private final Membership membership;
-    private final long earlierReleaseUntil;
     private long lastClientWrite;
-    private boolean appliedAsEarlierRelease;
     private long savedTreeIndex = -1;
 
-    V2Applier(Supplier<V2Store> tree, Membership membership, long earlierReleaseUntil) {
-        this.earlierReleaseUntil = earlierReleaseUntil;
+    V2Applier(Supplier<V2Store> tree, Membership membership) {
         this.tree = tree;
         this.membership = membership;
     }
@@ -36,32 +32,17 @@ final class V2Applier {
     V2Outcome apply(StoreTxn txn, Request request, long entryIndex) throws IOException, UnknownEntryException {
         long before = tree.get().index();
         boolean at35 = membership.appliesFrom(CompatibilityLevel.V3_5);
-        boolean earlier = entryIndex <= earlierReleaseUntil;
         try {
             if (appliesMembership(txn, request)) {
                 return V2Outcome.NOTHING;
             }
-            V2Event event = V2Operations.apply(tree.get(), request, at35 && !earlier);
-            appliedAsEarlierRelease |= at35
-                    && earlier
-                    && request.getPrevExist()
-                    && event != null
-                    && event.node().directory();
-            return new V2Outcome(event, null);
+            return new V2Outcome(V2Operations.apply(tree.get(), request, at35), null);
         } catch (V2Exception e) {
             return new V2Outcome(null, e);
         } finally {
             if (tree.get().index() != before && !V2Operations.isInternal(request)) {
                 lastClientWrite = entryIndex;
             }
-        }
-    }
-
-    /** Another member would refuse what only the earlier release applied, so it must get a snapshot in place of those entries. */
-    void applied(long index) {
-        if (appliedAsEarlierRelease && index >= earlierReleaseUntil) {
-            appliedAsEarlierRelease = false;
-            membership.versions().requestSnapshot();
         }
     }
 

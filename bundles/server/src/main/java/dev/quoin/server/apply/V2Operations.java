@@ -17,6 +17,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a v2 request to the operation of the tree that it stands for. */
@@ -56,12 +57,13 @@ public final class V2Operations {
     /**
      * Applies the entries' requests for keys, users and roles to a tree that no member runs on.
      *
-     * @param earlierUntil the last entry that an earlier release of Quoin applied; see {@link DirectoryUpdates}
+     * @param prepare is called for each entry in its turn, and returns the entry to apply
      */
-    public static void replay(V2Store tree, List<Entry> entries, long earlierUntil) throws IOException {
+    public static void replay(V2Store tree, List<Entry> entries, UnaryOperator<Entry> prepare) throws IOException {
         V2Node stored = tree.peek(Membership.versionPath());
         String version = stored == null ? "" : String.valueOf(stored.value());
-        for (Entry entry : entries) {
+        for (Entry logged : entries) {
+            Entry entry = prepare.apply(logged);
             if (entry.type() == EntryType.NORMAL && EntryCodec.isV2(entry.data())) {
                 Request request = Request.parseFrom(entry.data());
                 if (request.getMethod().equals("PUT") && request.getPath().equals(Membership.versionPath())) {
@@ -69,7 +71,7 @@ public final class V2Operations {
                 }
                 // Up to 3.5 the version is set by a v2 entry, and later there are none.
                 boolean as35 = Version.parse(version).map(Version::minor).orElse(0) >= 5;
-                replay(tree, request, as35 && entry.index() > earlierUntil);
+                replay(tree, request, as35);
             }
         }
     }
@@ -94,7 +96,7 @@ public final class V2Operations {
                 : V2Growth.NONE;
     }
 
-    static boolean compares(Request request) {
+    public static boolean compares(Request request) {
         return request.getPrevIndex() != 0 || !request.getPrevValueBytes().isEmpty();
     }
 

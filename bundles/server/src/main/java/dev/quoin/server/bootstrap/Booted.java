@@ -24,6 +24,7 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
+import dev.quoin.server.migration.Migrations;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * @param entries those after the snapshot. The list may read them from the disk, and may not fit on the heap: do not copy it
  * @param tree the v2 tree at that point
  * @param acknowledged see {@link MemberState#lostEntries}
- * @param earlierReleaseUntil see {@link MemberState}
  * @param remote the cluster that is being joined, else null
  * @param imported the key-value state if the import of the store has built it, else null. Such a store has not been read back
  */
@@ -54,7 +54,7 @@ public record Booted(
         StateStore store,
         V2Store tree,
         LogPosition acknowledged,
-        long earlierReleaseUntil,
+        Migrations migrations,
         StateFile stateFile,
         @Nullable RemoteCluster remote,
         @Nullable MvccStore imported)
@@ -72,7 +72,7 @@ public record Booted(
                 store,
                 tree,
                 acknowledged,
-                earlierReleaseUntil,
+                migrations,
                 stateFile,
                 remote,
                 keyValues);

@@ -20,13 +20,13 @@ import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Version;
+import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +53,7 @@ public final class Bootstrap {
     private final LogRepair repair;
     private final StoredLog storedLog;
     private final StateFile stateFile;
+    private final Migrations migrations;
     private final MembershipFiles files;
 
     /** @param closing whether to stop waiting for discovery */
@@ -71,10 +72,11 @@ public final class Bootstrap {
                 dependencies.images(),
                 dependencies.backend());
         this.stateFile = new StateFile(directory, dependencies.disk());
+        this.migrations = new Migrations(directory, dependencies.disk(), stateFile);
         this.files = new MembershipFiles(directory, dependencies.disk());
         this.replacement = new StoreReplacement(options, dependencies, checkpoints, stateFile);
         this.repair = new LogRepair(dependencies, directory, checkpoints, stateFile);
-        this.storedLog = new StoredLog(options, dependencies, source, stateFile, repair);
+        this.storedLog = new StoredLog(options, dependencies, source, stateFile, migrations, repair);
     }
 
     /** Creates the directories of a member that has no log, or throws if they hold the rest of one. */
@@ -105,11 +107,7 @@ public final class Bootstrap {
         source.warnIfIgnored();
         releaseReservedSegment();
         createDirectories();
-        if (stateFile.predatesVerifiedCheckpoints()) {
-            checkpoints.removeOutdatedDigests();
-        }
-        // Before a backend is created, which would look like that of an earlier release.
-        stateFile.update(UnaryOperator.identity());
+        migrations.run(checkpoints.indexes(), dependencies.images());
         return restart(false);
     }
 
@@ -219,7 +217,7 @@ public final class Bootstrap {
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
             files.deleteNewId();
-            stateFile.update(state -> state.withEarlierReleaseUpTo(0));
+            migrations.committedAtStart(0);
             V2Store tree = dependencies.v2stores().create();
             StateStore store = dependencies.backend().open(directory.snap());
             LOG.atInfo()
@@ -237,7 +235,7 @@ public final class Bootstrap {
                     store,
                     tree,
                     LogPosition.START,
-                    0,
+                    migrations,
                     stateFile,
                     joined,
                     null);

@@ -6,7 +6,6 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.server.access.policy.AbsentAuthStore;
-import dev.quoin.server.apply.V2Operations;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
@@ -137,8 +136,7 @@ public final class StateChecks implements SnapshotChecks {
 
     private V2Store committedTree(Booted booted) throws IOException {
         V2Store copy = trees.copy(booted.tree());
-        V2Operations.replay(
-                copy, ForcedCluster.upTo(booted.hardState().commit(), booted.entries()), booted.earlierReleaseUntil());
+        booted.migrations().replay(copy, ForcedCluster.upTo(booted.hardState().commit(), booted.entries()));
         return copy;
     }
 

@@ -26,6 +26,7 @@ import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
+import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.snapshot.SnapshotRule;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class StoredLog {
     private final MemberDependencies dependencies;
     private final ClusterSource source;
     private final StateFile stateFile;
+    private final Migrations migrations;
     private final LogRepair repair;
     private final MembershipFiles files;
 
@@ -58,12 +60,14 @@ final class StoredLog {
             MemberDependencies dependencies,
             ClusterSource source,
             StateFile stateFile,
+            Migrations migrations,
             LogRepair repair) {
         this.options = options;
         this.directory = options.directory();
         this.dependencies = dependencies;
         this.source = source;
         this.stateFile = stateFile;
+        this.migrations = migrations;
         this.repair = repair;
         this.files = new MembershipFiles(directory, dependencies.disk());
     }
@@ -144,8 +148,8 @@ final class StoredLog {
                 .addKeyValue("commit-index", hardState.commit())
                 .addKeyValue("entries", entries.size())
                 .log("restarting local member");
-        long commit = hardState.commit();
-        MemberState state = stateFile.update(before -> before.withEarlierReleaseUpTo(commit));
+        migrations.committedAtStart(hardState.commit());
+        MemberState state = stateFile.read();
         if (hasRaftState && applied > end.index()) {
             // Count the applied entries that the log lacks as lost: they were committed, and the leader may have
             // recorded
@@ -163,7 +167,7 @@ final class StoredLog {
                 store,
                 tree,
                 state.lostEntries(),
-                state.earlierReleaseUntil(),
+                migrations,
                 stateFile,
                 clusterBeingJoined(metadata),
                 null);

@@ -5,8 +5,8 @@ import dev.quoin.api.raft.LogPosition;
 /**
  * What a member must remember beside its log and its backend, because it outlasts the loss of either. {@link StateFile} keeps it.
  *
- * @param earlierReleaseUntil the last entry applied by a release that updated v2 directories at cluster version 3.5, where etcd
- *     refuses to; 0 for none, {@link Long#MAX_VALUE} until the log has been read
+ * @param earlierReleaseUntil the last entry that needs {@code Migrations}, which alone uses it; 0 for none, {@link Long#MAX_VALUE} until
+ *     the log has been read
  * @param rebuiltTo the index of the last database fetched from another member; up to there the log may differ from what was
  *     applied. {@link Long#MAX_VALUE} if unknown
  * @param lostEntries the last entry that was acknowledged and then lost with a damaged log; {@link LogPosition#START} for none

@@ -3,9 +3,7 @@ package dev.quoin.server.config;
 import static dev.quoin.common.datadir.DataLayout.FENCED;
 import static dev.quoin.common.datadir.DataLayout.JOINED;
 import static dev.quoin.common.datadir.DataLayout.OWED;
-import static dev.quoin.common.datadir.DataLayout.REBUILT;
 import static dev.quoin.common.datadir.DataLayout.STATE;
-import static dev.quoin.common.datadir.DataLayout.UPGRADED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.env.Disk;
@@ -26,9 +24,8 @@ import org.slf4j.LoggerFactory;
  * {@code member/snap/state}: the {@link MemberState}, with a version and a checksum, replaced atomically. The format is in
  * {@code bundles/server/DATA-DIRECTORY.md}. A member has one instance; any thread that may block.
  *
- * <p>Releases before this file kept four marker files instead. {@link #read} merges those that exist, and {@link #update}
- * completes the migration. {@code fenced} and {@code owed} are still written while their condition lasts, before the state
- * file, so that such a release neither serves corrupt data nor votes without lost entries.
+ * <p>The marker files {@code fenced} and {@code owed} repeat two fields while their condition lasts, and are written first. So a member
+ * whose state file is damaged neither serves corrupt data nor votes without lost entries.
  */
 public final class StateFile {
 
@@ -57,11 +54,6 @@ public final class StateFile {
         files = new TextFiles(directory, disk);
     }
 
-    /** Whether the checkpoints may be those of a release that did not verify them. */
-    public boolean predatesVerifiedCheckpoints() {
-        return !disk.exists(files.path(STATE)) && !disk.exists(files.path(UPGRADED));
-    }
-
     /**
      * The state; changes nothing.
      *
@@ -69,13 +61,7 @@ public final class StateFile {
      */
     public synchronized MemberState read() throws IOException {
         String text = files.text(STATE);
-        MemberState stored = text == null ? initial() : decode(text);
-        MemberState state = new MemberState(
-                number(UPGRADED, stored.earlierReleaseUntil(), 0),
-                number(REBUILT, stored.rebuiltTo(), Long.MAX_VALUE),
-                stored.lostEntries(),
-                stored.fence(),
-                stored.spaceAlarm());
+        MemberState state = text == null ? new MemberState(0, 0, LogPosition.START, "", false) : decode(text);
         String fenced = files.text(FENCED);
         if (fenced != null && state.fence().isEmpty()) {
             MemberState marked = state.withFence(fenced);
@@ -105,8 +91,6 @@ public final class StateFile {
                         : "acknowledged to index " + lost.index() + " of term " + lost.term()
                                 + ", but lost by a damaged log; the leader sends it again\n");
         files.set(STATE, encode(state));
-        files.set(UPGRADED, null);
-        files.set(REBUILT, null);
         // Also if nothing changed: an earlier update may have failed between its rename and its sync.
         disk.syncDirectory(directory.snap());
         return state;
@@ -126,16 +110,10 @@ public final class StateFile {
 
     /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
     public synchronized void delete() throws IOException {
-        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT, JOINED)) {
+        for (String name : List.of(STATE, STATE + ".tmp", JOINED)) {
             files.set(name, null);
         }
         new MembershipFiles(directory, disk).deleteHistory();
-    }
-
-    /** A backend without any record of the state is that of a release before {@code upgraded}. */
-    private MemberState initial() throws IOException {
-        boolean earlier = disk.exists(directory.backend()) && !directory.hasEtcdDatabase(disk);
-        return new MemberState(earlier ? Long.MAX_VALUE : 0, 0, LogPosition.START, "", false);
     }
 
     private static String encode(MemberState state) {
@@ -172,13 +150,5 @@ public final class StateFile {
                 new LogPosition(Long.parseLong(fields.group(4)), Long.parseLong(fields.group(3))),
                 fields.group(5),
                 Boolean.parseBoolean(fields.group(6)));
-    }
-
-    private long number(String marker, long ifAbsent, long ifDamaged) throws IOException {
-        String text = files.text(marker);
-        if (text == null) {
-            return ifAbsent;
-        }
-        return text.strip().matches("\\d{1,18}|" + Long.MAX_VALUE) ? Long.parseLong(text.strip()) : ifDamaged;
     }
 }

@@ -12,12 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and replaces the small text files in {@code member/snap}. */
-record TextFiles(DataDirectory directory, Disk disk) {
+public record TextFiles(DataDirectory directory, Disk disk) {
     private static final int BYTES_MAX = 64 << 10;
 
     /** Null for a missing file. {@link Disk#exists} would report an I/O error in the same way. */
-    @Nullable
-    String text(String name) throws IOException {
+    public @Nullable String text(String name) throws IOException {
         try (DiskFile file = disk.openReadOnly(path(name))) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
             while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {
@@ -30,7 +29,7 @@ record TextFiles(DataDirectory directory, Disk disk) {
     }
 
     /** Replaces a file atomically and durably; null deletes it. */
-    void set(String name, @Nullable String content) throws IOException {
+    public void set(String name, @Nullable String content) throws IOException {
         if (Objects.equals(content, text(name))) {
             return;
         }
@@ -48,7 +47,7 @@ record TextFiles(DataDirectory directory, Disk disk) {
         disk.syncDirectory(directory.snap());
     }
 
-    Path path(String name) {
+    public Path path(String name) {
         return directory.snap().resolve(name);
     }
 }

@@ -10,13 +10,13 @@ import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.server.apply.V2Operations;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.StoragePlan;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.bootstrap.StoragePlanner;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.providers.DataCheck;
 import dev.quoin.server.providers.ProviderFiles;
 import java.io.IOException;
@@ -29,6 +29,7 @@ public final class MemberFiles {
     private final Disk disk;
     private final DataDirectory directory;
     private final StateFile state;
+    private final Migrations migrations;
 
     /** The providers that read the log and the copies of the data. */
     public record Readers(WriteAheadLogs logs, SnapshotFiles snapshots, DatabaseImages images, ActiveBackend backend) {}
@@ -37,6 +38,7 @@ public final class MemberFiles {
         this.disk = disk;
         directory = new DataDirectory(root, wal, DataDirectory.of(root, "").snap());
         state = new StateFile(directory, disk);
+        migrations = new Migrations(directory, disk, state);
     }
 
     public Path checkpoint(long index) {
@@ -58,12 +60,13 @@ public final class MemberFiles {
      * member, the log may be a deposed leader's until its commit index has reached that database.
      */
     public boolean logContinues(long applied, long commit) throws IOException {
-        return applied != state.read().rebuiltTo() || commit >= applied;
+        return applied != migrations.state().rebuiltTo() || commit >= applied;
     }
 
     /** For a directory that goes back to etcd. */
     public void deleteState() throws IOException {
         state.delete();
+        migrations.deleteMarkers();
         new ProviderFiles(directory.snap()).delete();
     }
 
@@ -75,7 +78,7 @@ public final class MemberFiles {
 
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */
     public void replay(V2Store tree, List<Entry> entries) throws IOException {
-        V2Operations.replay(tree, entries, state.read().earlierReleaseUntil());
+        migrations.replay(tree, entries);
     }
 
     /** The newest snapshot that the WAL has a record of. */

@@ -4,7 +4,6 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.jvm.Threshold;
-import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.common.datadir.DataLayout;
@@ -40,8 +39,6 @@ public final class Checkpoints {
     private static final String SUFFIX = DataLayout.CHECKPOINT_SUFFIX;
     private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
-    private static final int DIGEST_BYTES = 32;
-    private static final int FIRST_TRANSACTION_OFFSET = 64;
 
     /** The length of a bbolt file without a digest is a multiple of this. */
     private static final int SECTOR_BYTES = 512;
@@ -87,39 +84,6 @@ public final class Checkpoints {
     long newest() throws IOException {
         List<Long> indexes = indexes();
         return indexes.isEmpty() ? 0 : indexes.get(0);
-    }
-
-    /**
-     * Migrates the checkpoints of earlier releases, which kept etcd's {@code db} as it was. That file may be a saved snapshot
-     * which etcd has changed since, without updating the SHA-256 at its end. A file that etcd has never written to keeps
-     * its digest, because a mismatch there is damage.
-     */
-    public void removeOutdatedDigests() throws IOException {
-        for (long index : indexes()) {
-            Path path = directory.checkpoint(index);
-            try {
-                if (isWrittenByEtcd(path)) {
-                    images.verifyDigest(path);
-                }
-            } catch (DamagedImageException outdated) {
-                LOG.atWarn()
-                        .addKeyValue("path", path)
-                        .log("removing the outdated SHA-256 from a checkpoint of an earlier release");
-                try (DiskFile file = disk.open(path)) {
-                    file.truncate(file.size() - DIGEST_BYTES);
-                    file.sync();
-                }
-            }
-        }
-    }
-
-    /** Quoin's images have transaction 0 in their first meta page, which bbolt replaces with its first commit. */
-    private boolean isWrittenByEtcd(Path database) throws IOException {
-        try (DiskFile file = disk.openReadOnly(database)) {
-            ByteBuffer transaction = ByteBuffer.allocate(Long.BYTES);
-            file.read(transaction, FIRST_TRANSACTION_OFFSET);
-            return transaction.getLong(0) != 0;
-        }
     }
 
     /** Writes a checkpoint of a pinned state and makes it durable. */

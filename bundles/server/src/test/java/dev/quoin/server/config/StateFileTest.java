@@ -4,16 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.server.migration.Migrations;
+import dev.quoin.snapshot.BboltImages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +57,7 @@ class StateFileTest {
     }
 
     @Test
-    void releasesWithoutAStateFileSeeTheFenceAndTheLostEntriesWhileTheyLast() throws Exception {
+    void theFenceAndTheLostEntriesHaveCopiesWhileTheyLast() throws Exception {
         file.update(state -> TROUBLED);
         assertThat(text("fenced")).isEqualTo("the hash differs\n");
         assertThat(text("owed")).isEqualTo(OWED);
@@ -64,7 +67,7 @@ class StateFileTest {
     }
 
     @Test
-    void aFenceThatSuchAReleaseRaisedAfterARollbackHolds() throws Exception {
+    void aFenceThatOnlyItsCopyHasHolds() throws Exception {
         file.update(state -> HEALTHY);
         write("fenced", "");
         assertThat(file.read().fence()).isNotEmpty();
@@ -76,28 +79,33 @@ class StateFileTest {
         write("rebuilt", "90\n");
         write("owed", OWED);
         write("fenced", "the hash differs\n");
-        crashAtEachStep(UnaryOperator.identity(), after -> {
-            StateFile again = new StateFile(DIRECTORY, after);
-            assertThat(again.predatesVerifiedCheckpoints()).isFalse();
-            assertThat(again.update(UnaryOperator.identity())).isEqualTo(TROUBLED);
+        crashAtEachStep(faulty -> migrations(faulty).run(List.of(), new BboltImages(faulty)), after -> {
+            assertThat(migrations(after).state()).isEqualTo(TROUBLED);
+            migrations(after).run(List.of(), new BboltImages(after));
+            assertThat(new StateFile(DIRECTORY, after).read()).isEqualTo(TROUBLED);
             assertThat(after.list(DIRECTORY.snap())).containsExactly("backend", "fenced", "owed", "state");
         });
     }
 
     @Test
-    void aCrashAtAnyStepOfAnUpdateShowsNoConditionThatEarlierReleasesMiss() throws Exception {
+    void aCrashAtAnyStepOfAnUpdateShowsNoConditionThatTheCopiesLack() throws Exception {
         file.update(state -> HEALTHY);
-        crashAtEachStep(state -> state.withLostEntries(LOST), after -> {
-            boolean marked = after.exists(DIRECTORY.snap().resolve("owed"));
-            assertThat(new StateFile(DIRECTORY, after).read())
-                    .isEqualTo(marked ? HEALTHY.withLostEntries(LOST) : HEALTHY);
-        });
+        crashAtEachStep(
+                faulty -> new StateFile(DIRECTORY, faulty).update(state -> state.withLostEntries(LOST)), after -> {
+                    boolean marked = after.exists(DIRECTORY.snap().resolve("owed"));
+                    assertThat(new StateFile(DIRECTORY, after).read())
+                            .isEqualTo(marked ? HEALTHY.withLostEntries(LOST) : HEALTHY);
+                });
     }
 
     @Test
     void aBackendWithoutAnyRecordIsThatOfTheFirstReleases() throws Exception {
-        assertThat(file.predatesVerifiedCheckpoints()).isTrue();
-        assertThat(file.read().earlierReleaseUntil()).isEqualTo(Long.MAX_VALUE);
+        assertThat(migrations(disk).state().earlierReleaseUntil()).isEqualTo(Long.MAX_VALUE);
+        assertThat(disk.exists(STATE)).isFalse();
+    }
+
+    private static Migrations migrations(Disk on) {
+        return new Migrations(DIRECTORY, on, new StateFile(DIRECTORY, on));
     }
 
     @Test
@@ -147,12 +155,16 @@ class StateFileTest {
         void of(CrashableDisk after) throws IOException;
     }
 
-    private void crashAtEachStep(UnaryOperator<MemberState> change, Check check) throws IOException {
+    private interface Change {
+        void on(Disk disk) throws IOException;
+    }
+
+    private void crashAtEachStep(Change change, Check check) throws IOException {
         for (int operation = 0; operation < OPERATIONS_MAX; operation++) {
             CrashableDisk copy = disk.crashed(Crash.KEEP_UNSYNCED, new Random(0));
             FaultyDisk faulty = FaultyDisk.failingFrom(copy, operation);
             try {
-                new StateFile(DIRECTORY, faulty).update(change);
+                change.on(faulty);
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("injected fault");
             }
