@@ -37,7 +37,7 @@ final class IndexReader {
         ByteBuffer head = next(SavedIndex.HEAD_BYTES);
         byte[] magic = new byte[SavedIndex.MAGIC.length];
         head.get(magic);
-        if (!Arrays.equals(magic, SavedIndex.MAGIC) && !Arrays.equals(magic, SavedIndex.MAGIC_3)) {
+        if (!Arrays.equals(magic, SavedIndex.MAGIC)) {
             throw new IOException("it has another format");
         }
         long revision = head.getLong();

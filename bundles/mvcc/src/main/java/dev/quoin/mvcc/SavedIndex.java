@@ -20,9 +20,6 @@ final class SavedIndex implements IndexImage {
 
     static final byte[] MAGIC = "quoin-index-4\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** The format of release 1.1.0, which differs only in that no history is split into parts. */
-    static final byte[] MAGIC_3 = "quoin-index-3\n".getBytes(StandardCharsets.US_ASCII);
-
     static final int HEAD_BYTES = MAGIC.length + 2 * Long.BYTES;
     static final int BLOCK_HEAD_BYTES = 3 * Integer.BYTES;
 

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -85,15 +86,15 @@ final class IndexImageTest {
     }
 
     @Test
-    void isReadInFormat3Too() throws Exception {
+    void ofAnotherFormatIsNotUsed() throws Exception {
         try (KeyValueStore origin = TestStores.open(store, true)) {
             change(store, origin, new Random(1), 300);
             byte[] image;
             try (BackendSnapshot pinned = store.pin()) {
                 image = write(origin.indexImage(pinned), () -> {});
             }
-            // Without a long history, only the first line differs, and with it the checksums.
-            ByteBuffer blocks = ByteBuffer.wrap(image).put(SavedIndex.MAGIC_3);
+            // Only the first line differs, and with it the checksums.
+            ByteBuffer blocks = ByteBuffer.wrap(image).put("quoin-index-3\n".getBytes(StandardCharsets.US_ASCII));
             CRC32C sum = new CRC32C();
             sum.update(image, 0, SavedIndex.HEAD_BYTES);
             for (int at = SavedIndex.HEAD_BYTES;
@@ -102,7 +103,7 @@ final class IndexImageTest {
                 sum.update(image, at + SavedIndex.BLOCK_HEAD_BYTES, blocks.getInt(at));
                 blocks.putInt(at + 2 * Integer.BYTES, (int) sum.getValue());
             }
-            assertThat(isUsed(store.copy(), image)).isTrue();
+            assertThat(isUsed(store.copy(), image)).isFalse();
         }
     }
 

@@ -41,8 +41,7 @@ public record Manifest(
         List<Integer> held) {
     private static final int FORMAT = 4;
 
-    /** A manifest that uses nothing of format 4 has this format, so that release 1.0.0 can still use the archive. */
-    private static final int COMPATIBLE_FORMAT = 3;
+    private static final int FIRST_FORMAT_WITH_TIMELINES = 3;
 
     public static final String NAME = "archive.json";
 
@@ -56,9 +55,6 @@ public record Manifest(
         writer = Objects.requireNonNullElse(writer, Writer.NONE);
         keptFrom = keptFrom == null || keptFrom == 0 ? null : keptFrom;
         held = List.copyOf(Objects.requireNonNullElse(held, List.of()));
-        if (format == FORMAT && !numbered && held.isEmpty()) {
-            format = COMPATIBLE_FORMAT;
-        }
     }
 
     /** That of a new archive. */
@@ -95,7 +91,7 @@ public record Manifest(
         if (manifest.format > FORMAT) {
             throw new RefusedException("the archive has format " + manifest.format + "; use a later release of Quoin");
         }
-        if (manifest.format < COMPATIBLE_FORMAT) {
+        if (manifest.format < FIRST_FORMAT_WITH_TIMELINES) {
             // The fields of its only timeline are at the top level.
             manifest = manifest.with(GSON.fromJson(text, Timeline.class));
         }

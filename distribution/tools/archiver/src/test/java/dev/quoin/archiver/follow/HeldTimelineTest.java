@@ -93,7 +93,7 @@ class HeldTimelineTest {
         }
         Retention.dropping(store, simulation.catalog(), 1).prune(store);
         assertThat(simulation.restore(Target.LATEST)).isEqualTo(cluster.keys());
-        assertThat(manifest).content().contains("\"format\":3");
+        assertThat(Manifest.read(store).orElseThrow().held()).isEmpty();
         simulation.assertVerifies();
     }
 

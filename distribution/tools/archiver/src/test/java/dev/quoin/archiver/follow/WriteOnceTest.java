@@ -199,13 +199,13 @@ class WriteOnceTest {
             store.bucket = bucket;
             cluster.put("pear");
             start(SETTINGS);
-            assertThat(path(Manifest.NAME)).content().contains("\"format\":" + (bucket ? 4 : 3));
+            assertThat(path(Manifest.NAME)).content().contains("\"numbered\":" + bucket);
             simulation.assertVerifies();
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false, 3", "true, false, 4", "true, true, 3"})
+    @CsvSource({"false, false, 4", "true, false, 4", "true, true, 3"})
     void releasedArchiveOfFormat3IsRestoredAndContinued(boolean bucket, boolean locked, int format, @TempDir Path work)
             throws Exception {
         store.bucket = bucket;

@@ -62,7 +62,7 @@ public record BackupStatus(
     static final String SUCCEEDED = "Succeeded";
     static final String FAILED = "Failed";
 
-    /** The condition of a backup with holds: true until they are accepted. Unlike {@code held}, the CRD of 1.3.0 keeps it. */
+    /** The condition of a backup with holds: true until they are accepted. */
     private static final String HELD = "Held";
 
     /** How that condition's message ends if several holds are not accepted. */

@@ -1,6 +1,7 @@
 package dev.quoin.operator.backup;
 
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.Migrations;
 import dev.quoin.operator.runtime.Scope;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.storage.Location;
@@ -65,10 +66,8 @@ final class PathOwners {
         } catch (InvalidSpecException e) {
             return "";
         }
-        // An earlier release recorded only the last file, or the folder of a continuous backup.
         String path = spec.location().path(spec.location().key());
-        String last = status.path();
-        boolean wrote = last != null && (spec.continuous() == null ? last.startsWith(path + "_v") : last.equals(path));
+        boolean wrote = Migrations.hasWrittenTo(path, status.path(), spec.continuous() != null);
         return wrote && spec.periodic() ? identity(backup, spec.location()) : "";
     }
 

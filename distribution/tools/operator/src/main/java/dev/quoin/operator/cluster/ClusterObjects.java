@@ -6,6 +6,7 @@ import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.model.PodPolicy;
+import dev.quoin.operator.runtime.Migrations;
 import dev.quoin.operator.runtime.Statuses;
 import dev.quoin.operator.runtime.TlsKeys;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -97,20 +98,9 @@ public final class ClusterObjects {
         return claims;
     }
 
-    /** Removes the owner that earlier operators gave a claim, with which Kubernetes would delete it. */
     void disownClaims() {
-        claims().forEach((member, claim) -> {
-            List<OwnerReference> owners = claim.getMetadata().getOwnerReferences();
-            List<OwnerReference> others = owners.stream()
-                    .filter(owner -> !cluster.getKind().equals(owner.getKind()))
-                    .toList();
-            if (!others.equals(owners)) {
-                // The claims of coreos's operator lack the label.
-                claim.getMetadata().getLabels().put(Labels.NODE, member);
-                claim.getMetadata().setOwnerReferences(others);
-                kubernetes.resource(claim).update();
-            }
-        });
+        claims().forEach((member, claim) ->
+                Migrations.disown(kubernetes, claim, cluster.getKind(), Map.of(Labels.NODE, member)));
     }
 
     /** The {@link #claims}, and the pods that the cluster owns or will adopt, but not those of a deleted cluster of its name. */

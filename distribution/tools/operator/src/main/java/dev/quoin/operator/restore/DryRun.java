@@ -15,7 +15,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,22 +83,9 @@ record DryRun(KubernetesClient kubernetes, EtcdCluster cluster, ClusterSpec spec
 
     /** Those with scopes, which may not cover the claims, are left to the dry run. */
     private List<ResourceQuota> quotas() {
-        try {
-            return kubernetes
-                    .resourceQuotas()
-                    .inNamespace(cluster.getMetadata().getNamespace())
-                    .list()
-                    .getItems()
-                    .stream()
-                    .filter(quota -> quota.getStatus() != null)
-                    .filter(quota -> quota.getSpec() == null || quota.getSpec().getScopeSelector() == null)
-                    .toList();
-        } catch (KubernetesClientException e) {
-            // The role of an earlier release cannot list them.
-            if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
-                return List.of();
-            }
-            throw e;
-        }
+        return kubernetes.resourceQuotas().inNamespace(cluster.getMetadata().getNamespace()).list().getItems().stream()
+                .filter(quota -> quota.getStatus() != null)
+                .filter(quota -> quota.getSpec() == null || quota.getSpec().getScopeSelector() == null)
+                .toList();
     }
 }

@@ -1,8 +1,5 @@
 package dev.quoin.operator.restore;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,22 +83,6 @@ record RestoreIds(List<Entry> entries) {
 
     Optional<Entry> find(RestoreSpec spec) {
         return entries.stream().filter(entry -> entry.id().equals(spec.id())).findFirst();
-    }
-
-    /** Refuses a restore that may have lost its ID: the API server drops the field if the CRD is older than 1.4.0. */
-    void refuseDroppedId(KubernetesClient kubernetes, EtcdRestore restore, RestoreSpec spec) throws IOException {
-        if (entries.stream().map(Entry::id).allMatch(RestoreSpec::isDerived) || !RestoreSpec.isDerived(spec.id())) {
-            return;
-        }
-        PatchContext dryRun = new PatchContext.Builder()
-                .withPatchType(PatchType.JSON_MERGE)
-                .withDryRun(List.of("All"))
-                .build();
-        EtcdRestore tried = kubernetes.resource(restore).patch(dryRun, "{\"spec\":{\"id\":\"dry-run\"}}");
-        if (!tried.getSpec().has("id")) {
-            throw new IOException("spec.id: the installed CRD drops this field, so the restore may have run before;"
-                    + " update the CRDs with kubectl apply -f kubernetes/crds/, and create the EtcdRestore again");
-        }
     }
 
     RestoreIds claimedBy(RestoreSpec spec, String uid) {

@@ -135,7 +135,6 @@ final class RestoreRun {
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
         requireClaimable(target);
         RestoreHistory history = target.history();
-        history.ids().refuseDroppedId(kubernetes, restore, spec);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
         List<String> warnings = new ArrayList<>();

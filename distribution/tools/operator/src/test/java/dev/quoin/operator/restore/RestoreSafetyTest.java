@@ -303,21 +303,6 @@ final class RestoreSafetyTest extends RestoreFixture {
         assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(1_000_000_002);
     }
 
-    @Test
-    void crdThatDropsIdsStopsARestoreOnlyIfTheClusterHasSome() throws IOException {
-        API.prune("id");
-        runToEnd("r");
-        assertRestored("r");
-        createWithId("first");
-        runToEnd("r");
-        List<String> pods = API.names("pods");
-        createRestore("second");
-        assertThat(reconcile("second")).isEmpty();
-        assertThat(status("second").path("reason").asText()).contains("kubectl apply -f kubernetes/crds/");
-        assertThat(API.get("etcdrestores/second").at("/spec/id").asText()).isEmpty();
-        assertThat(API.names("pods")).isEqualTo(pods);
-    }
-
     private static void replaceCluster() {
         API.apply("EtcdCluster", "c", "metadata: {annotations: null}");
     }
