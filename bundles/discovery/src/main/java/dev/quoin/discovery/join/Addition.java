@@ -4,11 +4,8 @@ import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.join.JoinSettings;
 import dev.quoin.api.join.Joining;
 import dev.quoin.client.Keys;
-import dev.quoin.common.admission.AdmissionPlanner;
-import dev.quoin.common.admission.AdmissionPlanner.RemoveLearner;
-import dev.quoin.common.admission.AdmissionPlanner.Replace;
-import dev.quoin.common.admission.AdmissionPlanner.Step;
-import dev.quoin.common.admission.AdmissionPlanner.Wait;
+import dev.quoin.common.admission.RemovalRules;
+import dev.quoin.common.admission.RemovalRules.Claim;
 import dev.quoin.common.admission.Silences;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
@@ -34,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a member without data as a learner, by carrying out the steps of the {@link AdmissionPlanner} through etcd's
- * client API.
+ * Adds a member without data as a learner, through etcd's client API. The {@link RemovalRules} say who makes way for it, and the
+ * cluster's answer says whether there is room. Each step follows from the current members alone, so a crash needs no record.
  *
  * <p>Members that join at once do so one after the other, since a cluster has one learner by default. They remove a
  * learner of {@code --join} that has been silent for 30 s, but never one that was added by hand. While a voter is down,
@@ -53,10 +50,8 @@ public final class Addition {
 
     private final ClusterCalls calls;
     private final List<String> endpoints;
-    private final boolean replaces;
+    private final Claim claim;
     private final Newcomer self;
-
-    private final AdmissionPlanner planner;
 
     /** One round may take several time-outs for each endpoint. */
     private final Silences silences = new Silences(Duration.ofMinutes(10));
@@ -70,21 +65,13 @@ public final class Addition {
     private String logged = "";
     private long loggedAt;
 
-    private record View(String endpoint, long leader, List<Member> members) {
-        Member member(AdmissionPlanner.Member planned) {
-            return members.stream()
-                    .filter(member -> member.getID() == planned.id())
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
+    private record View(String endpoint, long leader, List<Member> members) {}
 
     public Addition(ClusterCalls calls, JoinSettings settings, String name, List<String> peerUrls) {
         this.calls = calls;
         endpoints = new ArrayList<>(settings.endpoints());
-        replaces = Boolean.parseBoolean(settings.get("join-replace"));
+        claim = Boolean.parseBoolean(settings.get("join-replace")) ? Claim.REQUESTED : Claim.NONE;
         self = new Newcomer(name, peerUrls);
-        planner = new AdmissionPlanner(name, self.peerUrls(), replaces);
     }
 
     /** Returns the members in the form of {@code --initial-cluster}, once they have passed the check. */
@@ -157,36 +144,35 @@ public final class Addition {
     private boolean advance(View view, Joining.PeerCheck peers) throws DiscoveryException, InterruptedException {
         Optional<Member> own = view.members().stream().filter(self::isAwaitedAs).findFirst();
         self.checkAgainst(view.members());
-        boolean hasRoom = own.isPresent() || !view.members().equals(full);
-        List<AdmissionPlanner.Member> others = new ArrayList<>();
-        for (Member other : view.members()) {
-            if (!self.isAwaitedAs(other)) {
-                boolean joinedByItself = !hasRoom
-                        && other.getIsLearner()
-                        && new JoinLease(calls, view.endpoint(), other.getPeerURLsList()).exists();
-                others.add(new AdmissionPlanner.Member(
-                        other.getID(), other.getName(), other.getPeerURLsList(), other.getIsLearner(), joinedByItself));
-            }
-        }
-        Step step = planner.plan(others, hasRoom);
-        if (step instanceof Replace replace) {
-            replace(view, view.member(replace.member()), replace.silence(), peers);
-        } else if (step instanceof RemoveLearner removal) {
-            Member learner = view.member(removal.member());
-            awaitLearners(view);
-            if (answers(learner)) {
-                silences.answered(learner.getID());
-            } else if (isSilentFor(removal.silence(), learner)) {
-                remove(view, learner);
-            }
-        } else if (step instanceof Wait) {
-            awaitLearners(view);
+        Optional<Member> rival = view.members().stream().filter(self::isRival).findFirst();
+        if (rival.isPresent()) {
+            replace(view, rival.get(), peers);
         } else if (own.isPresent()) {
             return passes(view, own.get(), peers);
+        } else if (view.members().equals(full)) {
+            makeRoom(view);
         } else {
             add(view);
         }
         return false;
+    }
+
+    private void makeRoom(View view) throws InterruptedException {
+        awaitLearners(view);
+        for (Member learner :
+                view.members().stream().filter(Member::getIsLearner).toList()) {
+            Optional<Duration> silence =
+                    RemovalRules.ofLearner(new JoinLease(calls, view.endpoint(), learner.getPeerURLsList()).exists());
+            if (silence.isEmpty()) {
+                continue;
+            }
+            if (answers(learner)) {
+                silences.answered(learner.getID());
+            } else if (isSilentFor(silence.get(), learner)) {
+                remove(view, learner);
+                return;
+            }
+        }
     }
 
     private boolean isSilentFor(Duration silence, Member member) {
@@ -227,16 +213,18 @@ public final class Addition {
                 + " must first be promoted or removed");
     }
 
-    private void replace(View view, Member old, Duration silence, Joining.PeerCheck peers)
+    private void replace(View view, Member old, Joining.PeerCheck peers)
             throws DiscoveryException, InterruptedException {
-        if (!replaces) {
+        // Nobody has checked this member's name or URLs, so only the flag entitles it to a place.
+        Optional<Duration> silence = RemovalRules.ofRival(claim, false, false);
+        if (silence.isEmpty()) {
             throw failure(Newcomer.describe(old) + " has this member's name, but the data directory is empty."
                     + " Check --data-dir and --name; if that member's data is lost, set --join-replace");
         }
         if (view.leader() == old.getID() || answers(old)) {
             silences.answered(old.getID());
             waitFor(Newcomer.describe(old) + " is running, and is replaced only when it is down");
-        } else if (isSilentFor(silence, old) && passes(view, old, peers)) {
+        } else if (isSilentFor(silence.get(), old) && passes(view, old, peers)) {
             firstFailedCheck = OptionalLong.empty();
             remove(view, old);
         }

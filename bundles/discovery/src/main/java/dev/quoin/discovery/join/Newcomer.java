@@ -22,6 +22,11 @@ record Newcomer(String name, List<String> peerUrls) {
                 && Set.copyOf(member.getPeerURLsList()).equals(Set.copyOf(peerUrls));
     }
 
+    /** Returns whether another member has this one's name. */
+    boolean isRival(Member member) {
+        return !isAwaitedAs(member) && member.getName().equals(name);
+    }
+
     /** Throws for the conflicts that no membership change would resolve. */
     void checkAgainst(List<Member> members) throws DiscoveryException {
         List<Member> others =
@@ -39,7 +44,7 @@ record Newcomer(String name, List<String> peerUrls) {
             throw Addition.failure("the other members cannot reach " + String.join(",", peerUrls)
                     + "; set --initial-advertise-peer-urls and --listen-peer-urls to this machine's address");
         }
-        if (others.stream().filter(other -> other.getName().equals(name)).count() > 1) {
+        if (others.stream().filter(this::isRival).count() > 1) {
             throw Addition.failure("it has several members named " + name + "; choose another name");
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.join.JoinSettings;
 import dev.quoin.api.join.Joining;
-import dev.quoin.common.admission.AdmissionPlanner;
+import dev.quoin.common.admission.RemovalRules;
 import dev.quoin.rpc.etcdserverpb.Member;
 import io.grpc.Status;
 import java.util.List;
@@ -85,7 +85,7 @@ class AdditionTest {
     void aMemberThatIsSilentOnlyBrieflyIsNotReplaced() {
         cluster.aroundCalls = () -> {
             cluster.silent.clear();
-            cluster.silent.addAll(cluster.seconds() % AdmissionPlanner.DOWN_AFTER.toSeconds() == 0 ? List.of() : M3);
+            cluster.silent.addAll(cluster.seconds() % RemovalRules.DOWN_AFTER.toSeconds() == 0 ? List.of() : M3);
         };
         assertWaits("m3", true);
     }
@@ -99,7 +99,7 @@ class AdditionTest {
         cluster.silent.add("http://earlier:2380");
         long began = cluster.seconds();
         join("new", NEW, false);
-        assertThat(cluster.seconds() - began).isGreaterThanOrEqualTo(AdmissionPlanner.LOST_AFTER.toSeconds());
+        assertThat(cluster.seconds() - began).isGreaterThanOrEqualTo(RemovalRules.LOST_AFTER.toSeconds());
         assertThat(cluster.changes).containsExactly("remove http://earlier:2380", "add " + NEW);
 
         Promotion.ask(cluster, List.of("http://m1:2379"), 5);

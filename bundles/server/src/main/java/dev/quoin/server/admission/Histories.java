@@ -82,6 +82,7 @@ final class Histories {
         return removal != Removal.NONE && remover.isCaughtUp() && member.member(member.id()) != null && goesOn;
     }
 
+    /** H1 to H8. */
     private static boolean prevails(PeerState winner, PeerState loser) {
         // One overlooked entry in a copied list must not empty another environment.
         String url = loser.listedUrl();
@@ -110,7 +111,7 @@ final class Histories {
         return hasMajority == 2 * loser.members().size() > size ? won.id() < lost.id() : hasMajority;
     }
 
-    /** A quorum that serves has gone on, even without a write: its clients renew leases that have expired on the forced member. */
+    /** H2. A quorum that serves has gone on, even without a write: its clients renew leases that have expired on the forced member. */
     private static boolean forcePrevails(PeerState forced, Fork force, PeerState left) {
         PeerState.Details details = left.details();
         boolean hasNothingNewer = force.writes().isAtLeast(details.writes())

@@ -1,13 +1,16 @@
 package dev.quoin.server.admission;
 
-import static dev.quoin.common.admission.AdmissionPlanner.LOST_AFTER;
+import static dev.quoin.common.admission.RemovalRules.LOST_AFTER;
 
+import dev.quoin.common.admission.RemovalRules;
+import dev.quoin.common.admission.RemovalRules.Claim;
 import dev.quoin.server.admission.Histories.Relation;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Mode;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -94,8 +97,9 @@ final class VoteRules {
         for (ClusterMember rival : rivals(view, successor)) {
             boolean isFormerSelf = successor.self().peerUrls().stream().allMatch(url -> Addresses.has(rival, url))
                     && (rival.name().equals(successor.name()) || !rival.started() || rival.learner());
-            boolean isGone = isFormerSelf ? !view.hears(rival) : isLost(view, rival);
-            if (isGone && canSpare(view, rival) && (hasJoinedByItself(rival) || isListed(view, successor))) {
+            Claim claim = isListed(view, successor) ? Claim.LISTED : Claim.NONE;
+            if (isSilentFor(RemovalRules.ofRival(claim, hasJoinedByItself(rival), isFormerSelf), view, rival)
+                    && canSpare(view, rival)) {
                 return Optional.of(
                         new Step.Remove(rival, "it is silent, and " + successor.name() + " has its name or URL"));
             }
@@ -108,10 +112,11 @@ final class VoteRules {
         Step own = null;
         for (ClusterMember member : view.own().members()) {
             Optional<Step> replacement = view.stateOf(member).flatMap(state -> replacement(view, state));
-            boolean isUnwanted =
-                    member.learner() ? hasJoinedByItself(member) : view.isMajority(voter -> drops(view, voter, member));
-            boolean goes =
-                    isUnwanted && (isLost(view, member) || drops(view, member, member)) && canSpare(view, member);
+            Optional<Duration> silence = member.learner()
+                    ? RemovalRules.ofLearner(hasJoinedByItself(member))
+                    : Optional.of(LOST_AFTER).filter(lost -> view.isMajority(voter -> drops(view, voter, member)));
+            boolean isLost = isSilentFor(silence, view, member);
+            boolean goes = silence.isPresent() && (isLost || drops(view, member, member)) && canSpare(view, member);
             if (replacement.isPresent()) {
                 return replacement;
             } else if (isUntrusted(view, member)) {
@@ -122,7 +127,7 @@ final class VoteRules {
             } else if (goes) {
                 String standing =
                         member.learner() ? "it is a learner" : "a majority of the voters do not list its name";
-                String consent = isLost(view, member) ? "it has been silent for 30 s" : "its own --members lacks it";
+                String consent = isLost ? "it has been silent for 30 s" : "its own --members lacks it";
                 return Optional.of(new Step.Remove(member, standing + ", and " + consent));
             }
         }
@@ -242,8 +247,10 @@ final class VoteRules {
         return member.learner() && MemberIds.isDrawn(member.id());
     }
 
-    private static boolean isLost(View view, ClusterMember member) {
-        return !view.hears(member) && view.link(member).silence().compareTo(LOST_AFTER) >= 0;
+    private static boolean isSilentFor(Optional<Duration> silence, View view, ClusterMember member) {
+        return silence.isPresent()
+                && !view.hears(member)
+                && view.link(member).silence().compareTo(silence.get()) >= 0;
     }
 
     private static boolean canSpare(View view, ClusterMember member) {

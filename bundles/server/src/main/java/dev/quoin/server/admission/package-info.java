@@ -38,7 +38,7 @@
  * D7  it was removed otherwise, as by a client's request              stop, and say why
  * D8  a copy of it runs, and it is the second of the two              start again, and then set the data aside
  * D9  an operator asks it to continue alone                           do so if no leader can be found
- * D10 another history has all of its writes, and prevails             stop serving, and then set the data aside
+ * D10 another history prevails, by H1 to H8                           stop serving, and then set the data aside
  *     or it votes alone, has no write, and its former follower calls
  * D11 there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
  * D12 its voters are no majority of the list, and it has not asked    ask before it serves
@@ -63,6 +63,18 @@
  * V7  there is room for a learner, or all members take one more       add it as a learner
  * V8  otherwise                                                       add it as a voter if V5 would, and the quorum stays as large
  * No voter is removed unless the others are a connected quorum.
+ * With --join, the newcomer itself follows V2, V4 and V7 (RemovalRules). --join-replace stands for the majority's list, and needs 5 s of silence.
+ *
+ * Whether another history prevails over a member's own, for D10 (Histories). A history begins with a force or a restore
+ * H1  the other side does not list the member's name and URL          no
+ * H2  only the other side has begun anew                              yes if it was forced with all that the member has, left the member behind, and
+ *                                                                     the member has no leader, or has not served while the other side took writes
+ * H3  the member has taken a write since its history began            no
+ * H4  only the member has begun anew                                  yes if it left the other side behind, which has a leader and no older revision
+ * H5  they began from different data, or the other side from less     no
+ * H6  the other side has taken a write since                          yes
+ * H7  only one side has a majority of the list                        yes if that is the other side
+ * H8  otherwise                                                       yes if the other history has the lower ID
  * </pre>
  */
 @NullMarked

@@ -28,17 +28,17 @@ class HistoriesTest {
     }
 
     @Test
-    void ofTwoCopiesOfOneSnapshotExactlyOneGivesWay() {
+    void h8OfTwoCopiesOfOneSnapshotExactlyOneGivesWay() {
         assertThat(relate(m2.alone(restore(2, 5)), m1.alone(restore(1, 5)))).isEqualTo(Relation.SUPERSEDED);
     }
 
     @Test
-    void copiesOfDifferentSnapshotsKeepTheirData() {
+    void h5CopiesOfDifferentSnapshotsKeepTheirData() {
         assertThat(relate(m2.alone(restore(2, 5)), m1.alone(restore(1, 6)))).isEqualTo(Relation.DIFFERENT);
     }
 
     @Test
-    void aChangeOfUsersOrOfV2KeysIsAWriteToo() {
+    void h6AChangeOfUsersOrOfV2KeysIsAWriteToo() {
         for (WriteCounters writes : List.of(new WriteCounters(10, 2, 0), new WriteCounters(10, 1, 9))) {
             m2.alone(restore(2, 5)).writes = writes;
             assertThat(relate(m2, m1.alone(restore(1, 5)))).isEqualTo(Relation.SUPERSEDES);
@@ -46,7 +46,7 @@ class HistoriesTest {
     }
 
     @Test
-    void aMemberThatWasLeftBehindGivesWayOnlyWithoutAnythingNewer() {
+    void h2AMemberThatWasLeftBehindGivesWayOnlyWithoutAnythingNewer() {
         m2.leaderless().logIndex = 22;
         assertThat(relate(m2, m1.forced())).isEqualTo(Relation.SUPERSEDED);
         m2.appliedAll = false;
@@ -55,7 +55,7 @@ class HistoriesTest {
     }
 
     @Test
-    void anIdleQuorumGivesWayToNewerWritesOnlyBeforeItServes() {
+    void h2AnIdleQuorumGivesWayToNewerWritesOnlyBeforeItServes() {
         m2.leaderless().leader = id(3);
         assertThat(relate(m2, m1.forced().at(11))).isEqualTo(Relation.DIFFERENT);
         m2.served = false;
@@ -63,17 +63,30 @@ class HistoriesTest {
     }
 
     @Test
-    void aMemberDoesNotGiveWayToAClusterThatDoesNotListIt() {
+    void h1AMemberDoesNotGiveWayToAClusterThatDoesNotListIt() {
         m1.alone(restore(1, 5)).at(11).listed.put("m2", "http://production:2380");
         assertThat(relate(m2.alone(restore(2, 5)), m1)).isEqualTo(Relation.DIFFERENT);
     }
 
     @Test
-    void aForcedMemberGivesWayToAQuorumUnlessThatHasOlderDisksOrItHasWrites() {
+    void h4AForcedMemberGivesWayToAQuorumUnlessThatHasOlderDisksOrItHasWrites() {
         m2.leader = id(3);
         assertThat(relate(m1.forced(), m2)).isEqualTo(Relation.SUPERSEDED);
         assertThat(relate(m1, m2.at(9))).isEqualTo(Relation.DIFFERENT);
         assertThat(relate(m1.at(11), m2.at(50))).isEqualTo(Relation.DIFFERENT);
+    }
+
+    @Test
+    void h3AMemberThatHasTakenAWriteKeepsItsDataBesideMoreWrites() {
+        assertThat(relate(
+                        m2.alone(restore(2, 5)).at(11), m1.alone(restore(1, 5)).at(50)))
+                .isEqualTo(Relation.DIFFERENT);
+    }
+
+    @Test
+    void h7AMajorityPrevailsOverTheLowerId() {
+        m2.alone(restore(2, 5)).members.add(voter(3));
+        assertThat(relate(m1.alone(restore(1, 5)), m2)).isEqualTo(Relation.SUPERSEDED);
     }
 
     @Test
