@@ -29,10 +29,15 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
-          <artifactId>netty-handler-proxy</artifactId>
+          <artifactId>netty-codec-socks</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

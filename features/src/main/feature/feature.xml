@@ -28,6 +28,8 @@
     <bundle start-level="10">mvn:io.netty/netty-codec-http/${netty.version}</bundle>
     <bundle start-level="10">mvn:io.netty/netty-codec-http2/${netty.version}</bundle>
     <bundle start-level="10">mvn:io.netty/netty-handler/${netty.version}</bundle>
+    <bundle start-level="10">mvn:io.netty/netty-codec-socks/${netty.version}</bundle>
+    <bundle start-level="10">mvn:io.netty/netty-handler-proxy/${netty.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/lib.grpc/${project.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/rpc/${project.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/api/${project.version}</bundle>

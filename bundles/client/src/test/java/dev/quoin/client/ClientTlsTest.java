@@ -207,7 +207,7 @@ final class ClientTlsTest {
             assertThatThrownBy(() -> put(through(proxy.url("u:p"), "shop_etcd_1"), ClientTls.system(), 0))
                     .hasStackTraceContaining("SSLHandshakeException");
             assertThatThrownBy(() -> put(through(proxy.url("u:wrong"), "shop_etcd_1"), tls, 0))
-                    .hasStackTraceContaining("proxyconnect: 407");
+                    .hasStackTraceContaining("status: 407");
         }
     }
 

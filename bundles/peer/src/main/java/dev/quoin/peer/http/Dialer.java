@@ -181,7 +181,13 @@ public final class Dialer {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        // The handlers depend on whether a tunnel comes first.
+                        if (attempt.proxy != null && attempt.engine != null) {
+                            MemberUrl url = attempt.url;
+                            ProxyHandlers.tunnel(
+                                    channel,
+                                    attempt.proxy,
+                                    url.port() < 0 ? url.place() + ":" + port(url) : url.place());
+                        }
                     }
                 });
         if (!attempt.url.isFile()) {
@@ -213,9 +219,7 @@ public final class Dialer {
         } else if (proxy == null) {
             handshake(attempt, channel, engine);
         } else {
-            String target =
-                    attempt.url.port() < 0 ? attempt.url.place() + ":" + port(attempt.url) : attempt.url.place();
-            var unused = ProxyHandlers.tunnel(channel, proxy, target).whenComplete((open, failure) -> {
+            var unused = ProxyHandlers.opened(channel).whenComplete((open, failure) -> {
                 if (failure == null) {
                     handshake(attempt, channel, engine);
                 } else {

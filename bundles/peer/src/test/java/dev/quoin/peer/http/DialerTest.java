@@ -131,8 +131,9 @@ final class DialerTest {
         CompletableFuture<PeerResponse> response = get("https://member.test:2380", "HTTPS_PROXY");
         try (Socket socket = proxy.accept()) {
             head(socket.getInputStream());
-            socket.getOutputStream().write("HTTP/1.1 403 Forbidden\r\n\r\n".getBytes(US_ASCII));
-            assertThatThrownBy(() -> response.get(60, SECONDS)).hasMessageContaining("proxyconnect: 403 Forbidden");
+            socket.getOutputStream().write("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
+            assertThatThrownBy(() -> response.get(60, SECONDS))
+                    .hasMessageContainingAll("proxyconnect: ", "403 Forbidden");
         }
     }
 

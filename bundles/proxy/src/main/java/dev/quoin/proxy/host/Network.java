@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Event loops of a proxy, and outgoing connections on them. Host names are resolved on other threads, since that blocks. */
 public final class Network implements AutoCloseable {
@@ -55,6 +56,12 @@ public final class Network implements AutoCloseable {
      * @return completes on the loop, with a channel that has an empty pipeline and does not read yet
      */
     public Promise<Channel> connect(EventLoop loop, String host, int port, int timeoutMillis) {
+        return connect(loop, host, port, timeoutMillis, channel -> {});
+    }
+
+    /** As above, and prepares the channel of each attempt before it is connected. */
+    public Promise<Channel> connect(
+            EventLoop loop, String host, int port, int timeoutMillis, Consumer<Channel> prepare) {
         Promise<Channel> result = loop.newPromise();
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
@@ -67,6 +74,7 @@ public final class Network implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         track(channel);
+                        prepare.accept(channel);
                     }
                 });
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);

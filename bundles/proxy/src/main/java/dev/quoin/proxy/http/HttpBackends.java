@@ -123,7 +123,11 @@ public final class HttpBackends {
         }
         Promise<Channel> dialled = proxy == null
                 ? network.connect(loop, address.host(), address.port(), timeouts.dial())
-                : network.connect(loop, proxy.host(), proxy.port(), timeouts.dial());
+                : network.connect(loop, proxy.host(), proxy.port(), timeouts.dial(), channel -> {
+                    if (member.secure()) {
+                        ProxyHandlers.tunnel(channel, proxy, address.authority());
+                    }
+                });
         Network.whenDone(dialled, () -> {
             if (!dialled.isSuccess()) {
                 exchange.fail(dialled.cause());
@@ -131,15 +135,14 @@ public final class HttpBackends {
                 connected(member, address, proxy, dialled.getNow(), exchange);
             } else {
                 Channel channel = dialled.getNow();
-                var unused = ProxyHandlers.tunnel(channel, proxy, address.authority())
-                        .whenComplete((open, failure) -> {
-                            if (failure == null) {
-                                connected(member, address, null, channel, exchange);
-                            } else {
-                                exchange.fail(failure);
-                                var unusedClose = channel.close();
-                            }
-                        });
+                var unused = ProxyHandlers.opened(channel).whenComplete((open, failure) -> {
+                    if (failure == null) {
+                        connected(member, address, null, channel, exchange);
+                    } else {
+                        exchange.fail(failure);
+                        var unusedClose = channel.close();
+                    }
+                });
                 channel.config().setAutoRead(true);
             }
         });

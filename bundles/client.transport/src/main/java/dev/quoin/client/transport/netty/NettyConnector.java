@@ -113,13 +113,13 @@ public final class NettyConnector implements Connector<ManagedChannel> {
     private static NioSocketChannel socket(ProxyRules.@Nullable Proxy proxy, Address target) {
         NioSocketChannel channel = new NioSocketChannel();
         if (proxy != null) {
-            var unused = ProxyHandlers.tunnel(channel, proxy, target.authority())
-                    .whenComplete((open, failure) -> {
-                        if (failure != null && channel.isActive()) {
-                            // gRPC's handlers report it and close the channel.
-                            channel.pipeline().firstContext().fireExceptionCaught(failure);
-                        }
-                    });
+            ProxyHandlers.tunnel(channel, proxy, target.authority());
+            var unused = ProxyHandlers.opened(channel).whenComplete((open, failure) -> {
+                if (failure != null && channel.isActive()) {
+                    // gRPC's handlers report it and close the channel.
+                    channel.pipeline().firstContext().fireExceptionCaught(failure);
+                }
+            });
         }
         return channel;
     }
