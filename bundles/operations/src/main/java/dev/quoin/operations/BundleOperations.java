@@ -11,7 +11,6 @@ import dev.quoin.api.providers.Provider;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.operations.admin.ProviderList;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -37,7 +36,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
-final class BundleOperations implements Operations, ProviderList {
+final class BundleOperations implements Operations {
     /** The objects that answer the queries and carry out the operations. */
     record Delegates(
             BundleContext context,

@@ -1,6 +1,7 @@
 package dev.quoin.api.operations;
 
 import dev.quoin.api.backend.InstalledBackend;
+import dev.quoin.api.providers.Provider;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.Problem;
 import java.nio.file.Path;
@@ -85,4 +86,7 @@ public interface Operations {
 
     /** Returns the member's request filters; empty while there is no member. */
     List<FilterState> filters();
+
+    /** Returns the providers of the core services, whether they are in use or not. */
+    List<Provider> providers();
 }

@@ -2,7 +2,6 @@ package dev.quoin.deploy.format;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * A member's comparison of what it runs with its deployment.
@@ -18,9 +17,4 @@ public record Inspection(
         Map<String, String> originals,
         List<String> differences,
         List<String> notes,
-        List<String> failures) {
-    /** Supplies what a member of release 1.1.0 does not report. */
-    public Inspection {
-        failures = Objects.requireNonNullElse(failures, List.of());
-    }
-}
+        List<String> failures) {}

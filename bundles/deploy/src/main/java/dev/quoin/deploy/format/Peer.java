@@ -11,7 +11,7 @@ public record Peer(String id, String name, boolean learner, Contact contact, Pro
     public enum Contact {
         /** It follows deployments, and either has a leader or is changing. */
         FOLLOWS,
-        /** It runs, but is etcd, an earlier release, or a member without public keys. */
+        /** It runs, but is etcd or a member without public keys. */
         UNMANAGED,
         /** It has recently stopped answering or lost its leader, and may just be restarting. */
         SUSPECT,

@@ -10,10 +10,13 @@ package dev.quoin.deploy.format;
  * @param holdsClients whether client requests wait because it lacks the deployment
  * @param joined whether it has ever had what the cluster runs
  * @param refused the hash of a peer's document that it does not accept, or the empty string
- * @param makesTrials false for a member of release 1.1.0, which reports none of the following
+ * @param makesTrials always true in a member's report. Nothing here reads it, but release 1.5.0 would take a member
+ *     without it for one that cannot return from a deployment without a quorum
  * @param requests the requests that the new code has seen in its trial, or -1 if there was none
  * @param stuck whether a plugin hung when the member took it back, so that it needs a restart
- * @param onTrial whether it has changed, and can still fail the rollout; release 1.2.0 does not report it
+ * @param onTrial whether it has changed, and can still fail the rollout
+ * @param changeFailed whether it is {@link Phase#BLOCKED} because it cannot run the deployment, and neither waits for a
+ *     quorum nor is stuck. Release 1.5.0 does not send it; such a member counts the failures itself at its next attempt
  */
 public record Progress(
         String digest,
@@ -28,22 +31,11 @@ public record Progress(
         boolean makesTrials,
         long requests,
         boolean stuck,
-        boolean onTrial) {
-    public static final Progress NONE = new Progress("", 0, Outcome.COMPLETE, "", Phase.PENDING, "", false, false, "");
-
-    /** Creates the progress of a member that makes no trials. */
-    public Progress(
-            String digest,
-            long serial,
-            Outcome outcome,
-            String failure,
-            Phase phase,
-            String activity,
-            boolean holdsClients,
-            boolean joined,
-            String refused) {
-        this(digest, serial, outcome, failure, phase, activity, holdsClients, joined, refused, false, -1, false, false);
-    }
+        boolean onTrial,
+        boolean changeFailed) {
+    /** Stands for the report of a member that has not answered. */
+    public static final Progress NONE = new Progress(
+            "", 0, Outcome.COMPLETE, "", Phase.PENDING, "", false, false, "", false, -1, false, false, false);
 
     /** Describes the phase in a few words. */
     public String state() {

@@ -4,7 +4,6 @@ import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operations;
-import dev.quoin.api.trial.CallCounters;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -24,9 +23,7 @@ import java.util.stream.Collectors;
 /** Compares the member with a deployment, and changes nothing. Thread-safe. */
 public record Inspector(
         Services services, FrameworkInstallation installation, Configurations configurations, StateStore store) {
-    /** The bundles without whose services a rollout could neither continue nor return. */
-    private static final Set<String> COOPERATING =
-            Set.of("dev.quoin.deploy", "dev.quoin.operations", "dev.quoin.server");
+    
 
     private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
 
@@ -37,7 +34,7 @@ public record Inspector(
         Content running = state.running();
         try {
             if (managed == null) {
-                throw new DeployException("the bundle operations is not running, or is of an earlier release;"
+                throw new DeployException("the bundle operations is not running;"
                         + " 'quoin bundles' on the member shows its state");
             }
             Inventory inventory = installation.inventory(managed);
@@ -124,10 +121,7 @@ public record Inspector(
 
         boolean mayBringEngine = false;
         for (Artifact bundle : inventory.applicable(content)) {
-            if (COOPERATING.contains(bundle.name()) && !installation.mayUse(bundle, CallCounters.class)) {
-                throw new DeployException(bundle.label()
-                        + " is of an earlier release, with which this member could not follow deployments");
-            }
+            
             mayBringEngine |= !bundle.name().matches("dev\\.quoin\\.(?!backend\\.).*")
                     && installation.mayUse(bundle, InstalledBackend.class);
         }

@@ -84,10 +84,7 @@ public record RolloutPlanner(
     }
 
     private boolean hasFailed(Progress theirs) {
-        return theirs.phase() == Phase.BLOCKED
-                && theirs.digest().equals(self.progress().digest())
-                && !theirs.stuck()
-                && !theirs.activity().endsWith(NO_QUORUM);
+        return theirs.changeFailed() && theirs.digest().equals(self.progress().digest());
     }
 
     private boolean isComplete() {
@@ -120,7 +117,7 @@ public record RolloutPlanner(
             }
         }
         Peer first = members()
-                .filter(member -> hasWork(member) && (member.equals(self) || canBegin(member)))
+                .filter(this::hasWork)
                 .min(order())
                 .orElseThrow();
         if (!first.equals(self)) {
@@ -140,11 +137,6 @@ public record RolloutPlanner(
         return (turns.silent().contains(other.id()) && self.progress().outcome() == Outcome.ROLLING)
                 || (suspect && rollout.turn().equals(other.id()))
                 || (isAwaited(other) && !isUrgent(self));
-    }
-
-    /** A member of release 1.1.0 does not even return unless the others are a healthy quorum. */
-    private boolean canBegin(Peer member) {
-        return member.progress().makesTrials() || !turns.returning() || isUrgent(member) || othersAreHealthy();
     }
 
     /** A member that has begun comes first, and the leader last. */
@@ -173,7 +165,7 @@ public record RolloutPlanner(
                 || (theirs.phase() == Phase.BLOCKED && theirs.digest().equals(own.digest()));
         return member.follows()
                 && !blocked
-                && !turns.deaf().contains(member.id())
+                
                 && !member.hasReached(own.digest(), own.outcome());
     }
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Remembers what one member has heard from the others, in order to tell which of them fell silent in its turn or its trial. One thread uses it. */
 public final class TurnWatch {
@@ -19,17 +18,16 @@ public final class TurnWatch {
      * @param returning whether the members are going back to code that has served before
      * @param silent the IDs of those that stopped answering in their turn or their trial
      * @param failure why the rollout fails because of one of them, or the empty string
-     * @param deaf the IDs of those that answer, but have not learned of the return in time
      */
-    public record Findings(boolean returning, Set<String> silent, String failure, Set<String> deaf) {
-        public static final Findings NONE = new Findings(false, Set.of(), "", Set.of());
+    public record Findings(boolean returning, Set<String> silent, String failure) {
+        public static final Findings NONE = new Findings(false, Set.of(), "");
     }
 
     private final Map<String, Peer> heard = new HashMap<>();
     private final Map<String, Long> silentSince = new HashMap<>();
     private String digest = "";
     private boolean failed;
-    private long began;
+    
 
     /** Takes the answers of one round of requests, at a time in milliseconds. */
     public Findings observe(Peer self, List<Peer> others, Rollout rollout, Deployment deployment, long now) {
@@ -37,7 +35,7 @@ public final class TurnWatch {
         if (!own.digest().equals(digest) || failed != (own.outcome() == Outcome.FAILED)) {
             digest = own.digest();
             failed = own.outcome() == Outcome.FAILED;
-            began = now;
+            
             heard.clear();
             silentSince.clear();
         }
@@ -63,19 +61,11 @@ public final class TurnWatch {
             }
         }
         boolean returning = deployment.isReturn(own.outcome());
-        Set<String> deaf = others.stream()
-                .filter(other -> returning
-                        && now - began > 2 * limit
-                        && other.progress().phase() == Progress.Phase.CHANGING
-                        && !other.progress().makesTrials())
-                .filter(other -> !other.progress().digest().equals(digest))
-                .map(Peer::id)
-                .collect(Collectors.toSet());
+        
         return new Findings(
                 returning,
                 Set.copyOf(silentSince.keySet()),
-                own.outcome() == Outcome.ROLLING && !returning ? failure : "",
-                deaf);
+                own.outcome() == Outcome.ROLLING && !returning ? failure : "");
     }
 
     /** A learner's turn is the first, and is not in the key. After a failure the key may still name the member that caused it. */

@@ -384,12 +384,14 @@ public final class Reconciler {
         List<String> required = optional ? List.of() : state.requiredFilters();
         String reason = "the member does not run the cluster's deployment yet" + (shown.isEmpty() ? "" : ": " + shown);
         installation.gate(holds ? reason : "", required, state.running().hasPlugins());
+        Phase phase = phase();
+        boolean awaitsQuorum = setback.awaitsQuorum() && obstacle("").isEmpty();
         progress = new Progress(
                 documents.digest(),
                 documents.current().serial(),
                 state.outcome(),
                 state.failure(),
-                phase(),
+ phase,
                 obstacle.isEmpty() ? activity : obstacle,
                 holds,
                 state.joined(),
@@ -397,6 +399,7 @@ public final class Reconciler {
                 true,
                 trial.requests(),
                 stuckInReturn,
-                trial.isOpen());
+                trial.isOpen(),
+ phase == Phase.BLOCKED && !stuckInReturn && !awaitsQuorum);
     }
 }

@@ -44,7 +44,7 @@ final class RolloutPlannerTest {
 
     private static RolloutPlanner.Action besideATrialOf(String digest, String refused) {
         Progress onTrial = new Progress(
-                digest, 1, Outcome.ROLLING, "", Phase.DONE, "", false, true, refused, true, 0, false, true);
+                digest, 1, Outcome.ROLLING, "", Phase.DONE, "", false, true, refused, true, 0, false, true, false);
         List<Peer> others = List.of(new Peer("b", "b", false, Contact.FOLLOWS, onTrial));
         return new RolloutPlanner(
                         following("a", Phase.DONE, false), others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE)
@@ -105,6 +105,6 @@ final class RolloutPlannerTest {
                 id,
                 false,
                 Contact.FOLLOWS,
-                new Progress(DIGEST, 1, Outcome.ROLLING, "", phase, "", holdsClients, true, ""));
+                new Progress(DIGEST, 1, Outcome.ROLLING, "", phase, "", holdsClients, true, "", true, -1, false, false, false));
     }
 }

@@ -69,15 +69,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> observer) {
         ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder();
-        if (operations instanceof ProviderList list) {
+        
             List<String> updated = operations.bundles(false).stream()
                     .filter(BundleState::updated)
                     .map(BundleState::name)
                     .toList();
-            list.providers()
+            operations.providers()
                     .forEach(provider ->
                             response.addProviders(Messages.provider(provider, updated.contains(provider.bundle()))));
-        }
         answer(observer, response.build());
     }
 

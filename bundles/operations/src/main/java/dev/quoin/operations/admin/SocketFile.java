@@ -1,6 +1,6 @@
 package dev.quoin.operations.admin;
 
-import dev.quoin.api.operations.AdminSocketLink;
+import dev.quoin.api.operations.AdminSocketAddress;
 import dev.quoin.api.operations.SocketPath;
 import dev.quoin.os.FileIdentity;
 import dev.quoin.os.FileModes;
@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,7 @@ final class SocketFile {
 
     SocketFile(Path directory) {
         this.directory = directory;
-        this.path = directory.resolve(AdminSocketLink.NAME);
+        this.path = directory.resolve(AdminSocketAddress.NAME);
     }
 
     Path path() {
@@ -58,28 +57,13 @@ final class SocketFile {
         }
     }
 
-    /**
-     * Whether a process listens on the socket, or on the target if it is a link. Throws if that cannot be determined.
-     */
+    /** Whether a process listens on the socket. A link in its place is not followed. Throws if that cannot be determined. */
     boolean isInUse() throws IOException {
-        if (Files.isSymbolicLink(path)) {
-            Optional<Path> target = linkTarget();
-            return target.isPresent() && answers(target.get());
-        }
-        if (!Files.exists(path) || Files.isRegularFile(path)) {
+        if (Files.isSymbolicLink(path) || !Files.exists(path) || Files.isRegularFile(path)) {
             return false;
         }
-        try (SocketPath socket = SocketPath.open(directory, AdminSocketLink.NAME)) {
+        try (SocketPath socket = SocketPath.open(directory, AdminSocketAddress.NAME)) {
             return answers(socket.path());
-        }
-    }
-
-    private Optional<Path> linkTarget() {
-        try {
-            return AdminSocketLink.resolve(directory).filter(Files::exists);
-        } catch (IOException e) {
-            // The link leads to another user's file, so no member of this user listens there.
-            return Optional.empty();
         }
     }
 
@@ -124,7 +108,7 @@ final class SocketFile {
     /** The socket admits those who may write to the data directory, and so could add a bundle there anyway. */
     private void bindInPlace(Binder binder) throws IOException {
         FileOperations.delete(path);
-        try (SocketPath socket = SocketPath.open(directory, AdminSocketLink.NAME)) {
+        try (SocketPath socket = SocketPath.open(directory, AdminSocketAddress.NAME)) {
             binder.bind(socket.path());
         }
         created = key(path);

@@ -1,8 +1,7 @@
 package dev.quoin.operations.work;
 
-import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.api.endpoint.PortsOpen;
 import java.util.Collection;
-import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -12,8 +11,8 @@ import org.osgi.framework.ServiceReference;
 public record Ports(BundleContext context) {
     public boolean open() {
         boolean open = false;
-        for (ServiceReference<BooleanSupplier> reference : references()) {
-            BooleanSupplier ports = context.getService(reference);
+        for (ServiceReference<PortsOpen> reference : references()) {
+            PortsOpen ports = context.getService(reference);
             open = ports != null && ports.getAsBoolean();
             context.ungetService(reference);
         }
@@ -24,10 +23,9 @@ public record Ports(BundleContext context) {
         return references().stream().anyMatch(reference -> bundle.equals(reference.getBundle()));
     }
 
-    /** Looks the service up by role, since older versions of the endpoint do not register it as {@code PortsOpen}. */
-    private Collection<ServiceReference<BooleanSupplier>> references() {
+    private Collection<ServiceReference<PortsOpen>> references() {
         try {
-            return context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + ServiceRoles.PORTS_OPEN + ")");
+            return context.getServiceReferences(PortsOpen.class, null);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -224,7 +224,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
 
     /**
      * The launcher's entry point. Takes {@link Baseline#toMap}, plus the key {@code rollback} after a rollback, and
-     * returns the problem or the empty string. Launchers of earlier releases expect these types.
+     * returns the problem or the empty string. The launcher runs outside the framework, and so shares only the JDK's types with this bundle.
      */
     @Override
     public String apply(Map<String, Object> baseline, Supplier<String> failure) {

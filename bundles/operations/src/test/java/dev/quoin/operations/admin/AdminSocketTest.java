@@ -2,9 +2,8 @@ package dev.quoin.operations.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quoin.api.operations.AdminSocketLink;
+import dev.quoin.api.operations.AdminSocketAddress;
 import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.MemberState.Figures;
 import dev.quoin.api.operations.Operations;
@@ -60,7 +59,7 @@ final class AdminSocketTest {
 
     @Test
     void listensForItsOwnerOnly() throws Exception {
-        Path file = directory.resolve(AdminSocketLink.NAME);
+        Path file = directory.resolve(AdminSocketAddress.NAME);
         try (SocketChannel connection = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
             assertThat(connection.isConnected()).isTrue();
         }
@@ -88,42 +87,22 @@ final class AdminSocketTest {
             try (AdminSocket second = new AdminSocket(data, operations(), questions)) {
                 second.open();
             }
-            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketLink.NAME))).isFalse();
-            assertThat(data.toFile().list()).containsExactly(AdminSocketLink.NAME);
+            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME))).isFalse();
+            assertThat(data.toFile().list()).containsExactly(AdminSocketAddress.NAME);
             assertListens(data);
         }
         assertThat(data).isEmptyDirectory();
     }
 
     @Test
-    void replacesTheLinkOfAnOlderMemberOnceThatHasEnded(@TempDir Path data, @TempDir Path temporary) throws Exception {
-        Path target = temporary.resolve(AdminSocketLink.socketName(data));
-        Path link = Files.createSymbolicLink(data.resolve(AdminSocketLink.NAME), target);
-        try (AdminSocket next = new AdminSocket(data, operations(), questions)) {
-            try (ServerSocketChannel older = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-                older.bind(UnixDomainSocketAddress.of(target));
-                next.open();
-                assertThat(link).isSymbolicLink();
-            }
-            await().until(() -> !Files.isSymbolicLink(link));
-            assertListens(data);
-        }
-        assertThat(target).exists();
-    }
-
-    @Test
-    void replacesALinkToTheSocketOfAnotherUser(@TempDir Path data, @TempDir Path temporary) throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
-        Path target = temporary.resolve(AdminSocketLink.socketName(data));
-        Files.createSymbolicLink(data.resolve(AdminSocketLink.NAME), target);
+    void replacesALinkWithoutFollowingIt(@TempDir Path data, @TempDir Path temporary) throws Exception {
+        Path target = temporary.resolve("other.sock");
+        Files.createSymbolicLink(data.resolve(AdminSocketAddress.NAME), target);
         try (ServerSocketChannel stranger = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
                 AdminSocket next = new AdminSocket(data, operations(), questions)) {
             stranger.bind(UnixDomainSocketAddress.of(target));
-            Files.setAttribute(target, "unix:uid", 65534);
-            assertThat(AdminSocketLink.resolve(data)).isEmpty();
-
             next.open();
-            assertThat(AdminSocketLink.resolve(data)).contains(data.resolve(AdminSocketLink.NAME));
+            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME))).isFalse();
             assertListens(data);
         }
         assertThat(target).exists();
@@ -132,7 +111,7 @@ final class AdminSocketTest {
     @Test
     void replacesWhatAKilledMemberLeft(@TempDir Path data) throws Exception {
         try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            killed.bind(UnixDomainSocketAddress.of(data.resolve(AdminSocketLink.NAME)));
+            killed.bind(UnixDomainSocketAddress.of(data.resolve(AdminSocketAddress.NAME)));
         }
         Files.setLastModifiedTime(Files.createDirectory(data.resolve(".quoin-sock-1")), FileTime.fromMillis(0));
         try (AdminSocket next = new AdminSocket(data, operations(), questions)) {
@@ -144,8 +123,8 @@ final class AdminSocketTest {
 
     @Test
     void comesBackAfterItWasDeleted() throws Exception {
-        Files.delete(directory.resolve(AdminSocketLink.NAME));
-        await().until(() -> Files.exists(directory.resolve(AdminSocketLink.NAME)));
+        Files.delete(directory.resolve(AdminSocketAddress.NAME));
+        await().until(() -> Files.exists(directory.resolve(AdminSocketAddress.NAME)));
         assertListens(directory);
     }
 
@@ -169,7 +148,7 @@ final class AdminSocketTest {
                 return super.schedule(() -> {}, delay, unit);
             }
         };
-        Path obstacle = Files.createDirectory(data.resolve(AdminSocketLink.NAME));
+        Path obstacle = Files.createDirectory(data.resolve(AdminSocketAddress.NAME));
         try (AdminSocket blocked = new AdminSocket(data, operations(), questions, checks)) {
             blocked.open();
             scheduled.remove().run();
@@ -182,7 +161,7 @@ final class AdminSocketTest {
     }
 
     private static void assertListens(Path data) throws IOException {
-        Path file = AdminSocketLink.resolve(data).orElseThrow();
+        Path file = AdminSocketAddress.resolve(data);
         try (SocketChannel connection = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
             assertThat(connection.isConnected()).isTrue();
         }

@@ -11,12 +11,9 @@ import dev.quoin.rpc.admin.Provider;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -69,38 +66,24 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<String> settingsProblems(AdminGrpc.AdminBlockingStub stub) {
-        return unlessUnknown(() -> stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
-                .getProblemsList());
+        return stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
+                .getProblemsList();
     }
 
     private static List<String> clusterProblems(AdminGrpc.AdminBlockingStub stub) {
-        return unlessUnknown(() -> stub.listClusterProblems(ListClusterProblemsRequest.getDefaultInstance())
-                .getProblemsList());
+        return stub.listClusterProblems(ListClusterProblemsRequest.getDefaultInstance())
+                .getProblemsList();
     }
 
     private static List<Filter> filters(AdminGrpc.AdminBlockingStub stub) {
-        return unlessUnknown(
-                () -> stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList());
+        return stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList();
     }
 
     /** The providers that are not Quoin's own. */
     private static List<Provider> providers(AdminGrpc.AdminBlockingStub stub) {
-        return unlessUnknown(
-                () -> stub.listProviders(ListProvidersRequest.getDefaultInstance()).getProvidersList().stream()
+        return stub.listProviders(ListProvidersRequest.getDefaultInstance()).getProvidersList().stream()
                         .filter(provider -> !provider.getOwn())
-                        .toList());
-    }
-
-    /** Empty if the member is of an earlier release, which does not have the call. */
-    private static <T> List<T> unlessUnknown(Supplier<List<T>> call) {
-        try {
-            return call.get();
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return List.of();
-            }
-            throw e;
-        }
+                        .toList();
     }
 
     private static String json(Report report) {

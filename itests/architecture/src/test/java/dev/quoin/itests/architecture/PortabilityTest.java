@@ -30,7 +30,7 @@ final class PortabilityTest {
         }
     }
 
-    /** {@code AdminSocketLink}, {@code DirectoryLock} and {@code SocketPath} are in {@code api}, which embeds no library. */
+    /** {@code AdminSocketAddress}, {@code DirectoryLock} and {@code SocketPath} are in {@code api}, which embeds no library. */
     static List<Rule> rules() {
         return List.of(
                 Rule.of("FileModes", "PosixFilePermission|supportedFileAttributeViews"),
@@ -44,9 +44,9 @@ final class PortabilityTest {
                         "FileChannel\\.open\\([^,;{]*(,\\s*[\\w.]*READ)?\\)\\) \\{\\s*\\w+\\.force\\("),
                 Rule.of("FileLocking", "[cC]hannel(\\(\\))?\\.(tryLock|lock)\\(", "DirectoryLock"),
                 // HeldLocks acts only where FileLocking.isReleasedByAnyClose().
-                Rule.of("FileIdentity", "\\.fileKey\\(\\)|\"unix:[a-z]+\"", "AdminSocketLink", "HeldLocks"),
+                Rule.of("FileIdentity", "\\.fileKey\\(\\)|\"unix:[a-z]+\"", "AdminSocketAddress", "HeldLocks"),
                 // Only the shell scripts start Named.
-                Rule.of("SystemFiles", "\"/(proc|sys|etc|tmp)[/\"]", "AdminSocketLink", "SocketPath", "Named"),
+                Rule.of("SystemFiles", "\"/(proc|sys|etc|tmp)[/\"]", "SocketPath", "Named"),
                 Rule.of("SystemErrors", "\"(No space left|Broken pipe)"),
                 // These two put the name into a path or a message, and decide nothing by it.
                 Rule.of("a method of that package", "\"os\\.name\"", "NativeCryptography", "Usage"));

@@ -26,9 +26,7 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
     /** The command lacks other operators' public keys, so it relies on a member's check, and on the others having the same text. */
     private boolean isVerified() throws DeployException {
         Deployment current = report.signed().read();
-        boolean checked = report.verified() == ClusterReport.Verified.YES
-                || (report.verified() == ClusterReport.Verified.UNKNOWN
-                        && report.keyProblem().isEmpty());
+        boolean checked = report.verified() == ClusterReport.Verified.YES;
         List<String> digests = report.members().stream()
                 .map(Peer::progress)
                 .filter(progress -> progress.serial() == current.serial())

@@ -92,10 +92,7 @@ final class RolloutRun {
             sayNotes(report);
             return;
         }
-        report.members().stream()
-                .filter(member -> member.follows() && !member.progress().makesTrials())
-                .forEach(member -> say("Warning: " + member.name()
-                        + " reports no trial, because it or the answering member is Quoin 1.1.0."));
+        
         Deployment deployment = next.applying(content, file.trial());
         if (terminal != null && !options.dryRun) {
             confirmDrops(inForce, content, terminal);
@@ -315,7 +312,7 @@ final class RolloutRun {
     private void sayRequests(ClusterReport report, Trial trial) {
         List<Peer> tried = report.members().stream()
                 .filter(member ->
-                        member.progress().makesTrials() && member.progress().requests() >= 0)
+                         member.progress().requests() >= 0)
                 .toList();
         long requests =
                 tried.stream().mapToLong(member -> member.progress().requests()).sum();

@@ -1,6 +1,6 @@
 package dev.quoin.ctl.quoin;
 
-import dev.quoin.api.operations.AdminSocketLink;
+import dev.quoin.api.operations.AdminSocketAddress;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.SystemFiles;
@@ -13,16 +13,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Finds the socket of the member that the options name, or says why there is none. */
 final class MemberSocket {
-    static final String NAME = AdminSocketLink.NAME;
+    static final String NAME = AdminSocketAddress.NAME;
 
     private static final String SAY_WHICH = "\nPass --data-dir DIR or set ETCD_DATA_DIR.";
 
@@ -47,13 +45,12 @@ final class MemberSocket {
                 + ")\nStart it, or pass another --data-dir.");
     }
 
-    /** The path to connect to: a short one for a long path, or the target of an older member's link. */
+    /** The path to connect to, which is a short one for a long path. */
     static Path address(Path file) {
         Path nowhere = SystemFiles.nullDevice();
         try {
-            return AdminSocketLink.resolve(directory(file))
-                    .filter(Files::exists)
-                    .orElse(nowhere);
+            Path socket = AdminSocketAddress.resolve(directory(file));
+            return Files.isSymbolicLink(file) || !Files.exists(socket) ? nowhere : socket;
         } catch (IOException e) {
             // Connecting fails, as it does for any member that is gone.
             return nowhere;
@@ -65,19 +62,13 @@ final class MemberSocket {
     }
 
     private static boolean isRunning(Path file) throws IOException {
-        Optional<Path> socket = AdminSocketLink.resolve(directory(file));
-        if (socket.isEmpty()) {
+        if (Files.isSymbolicLink(file)) {
+            // No member makes a link, and this one could lead to another member or another user's process.
             return false;
         }
-        try {
-            UnixSockets.checkAccess(socket.get());
-        } catch (NoSuchFileException e) {
-            if (Files.isSymbolicLink(file)) {
-                return false;
-            }
-            throw e;
-        }
-        return isListening(socket.get());
+        Path socket = AdminSocketAddress.resolve(directory(file));
+        UnixSockets.checkAccess(socket);
+        return isListening(socket);
     }
 
     private static boolean mayBeRunning(Path file) {

@@ -109,12 +109,6 @@ final class RolloutRunTest {
     }
 
     @Test
-    void warnsOfAMemberThatMakesNoTrial() throws IOException {
-        assertThat(apply("engine: memory", member(report(Outcome.COMPLETE, List.of()))))
-                .contains("Warning: m ", "1.1.0", OFFERED);
-    }
-
-    @Test
     void aRollbackAfterAFailureNeedsSkipFailed() throws IOException {
         assertThat(run("rollback", "--endpoints=" + member(report(Outcome.FAILED, List.of()))))
                 .startsWith("1 ")
@@ -210,7 +204,7 @@ final class RolloutRunTest {
                 "m",
                 false,
                 Peer.Contact.FOLLOWS,
-                new Progress(signed.digest(), 1, outcome, "", Progress.Phase.DONE, "", false, true, "")));
+                new Progress(signed.digest(), 1, outcome, "", Progress.Phase.DONE, "", false, true, "", true, -1, false, false, false)));
         Inspection inspection = new Inspection("mvstore", Map.of(), List.of(), List.of(), List.of());
         return new ClusterReport(
                 "c", signed, outcome, "", "", members, Map.of("m", inspection), ClusterReport.Verified.YES, clientUrls);

@@ -3,7 +3,6 @@ package dev.quoin.ctl.quoin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.ctl.CommandException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -64,22 +63,13 @@ final class MemberSocketTest {
     }
 
     @Test
-    void followsTheLinkOfALongDirectoryButNotThatOfItsCopy() throws Exception {
-        Path deep = Files.createDirectory(directory.resolve("d".repeat(159)));
+    void doesNotFollowALinkInPlaceOfTheSocket() throws Exception {
         Path copy = Files.createDirectory(directory.resolve("copy"));
-        Path socket = directory.resolve(AdminSocketLink.socketName(deep));
-        Files.createSymbolicLink(deep.resolve(MemberSocket.NAME), socket);
-        Files.createSymbolicLink(copy.resolve(MemberSocket.NAME), socket);
-
-        try (ServerSocketChannel member = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            member.bind(UnixDomainSocketAddress.of(socket));
-            assertThat(MemberSocket.address(MemberSocket.find("", directory))).isEqualTo(socket);
+        try (ServerSocketChannel member = member("a.etcd")) {
+            Files.createSymbolicLink(copy.resolve(MemberSocket.NAME), socket(member));
             assertThatThrownBy(() -> MemberSocket.find(copy.toString(), directory))
-                    .hasMessageContaining("is not running");
+                    .hasMessageContaining("is not running (stale quoin.sock)");
         }
-        Files.delete(socket);
-        assertThatThrownBy(() -> MemberSocket.find(deep.toString(), directory))
-                .hasMessageContaining("is not running (stale quoin.sock)");
     }
 
     /** A socket as a member opens it; it stays behind when it is closed, as after a kill. */
