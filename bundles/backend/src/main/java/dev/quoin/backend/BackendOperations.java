@@ -6,7 +6,7 @@ import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.api.trial.EngineTrial;
+import dev.quoin.api.trial.EngineSwitch;
 import dev.quoin.backend.migration.Migration;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The operator's commands: list the engines, switch, defragment. */
-final class BackendOperations implements Backends, EngineTrial {
+final class BackendOperations implements Backends, EngineSwitch {
 
     private final EngineRegistry offer;
     private final ActiveStore active;

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Backends;
+import dev.quoin.api.trial.EngineSwitch;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.GuardedFactory;
@@ -26,7 +27,7 @@ final class ServiceRegistrar {
     private volatile StoreDirectory directory;
     private final BundleListener listener = event -> update();
     private @Nullable ServiceRegistration<ActiveBackend> registration;
-    private @Nullable ServiceRegistration<Backends> moves;
+    private @Nullable ServiceRegistration<?> moves;
     private boolean closed;
 
     /** {@code directory} is where the member will open its store. */
@@ -38,11 +39,11 @@ final class ServiceRegistrar {
         this.installed = new InstalledEngines(context);
     }
 
-    /** Registers {@link Backends}, and listens for bundle events: an awaited bundle may turn out to have no engine. */
+    /** Registers {@link Backends} and {@link EngineSwitch}, and listens for bundle events: an awaited bundle may turn out to have no engine. */
     synchronized void start() {
         context.addBundleListener(listener);
         moves = context.registerService(
-                Backends.class, new BackendOperations(offer, active, this::missingEngine), null);
+                new String[] {Backends.class.getName(), EngineSwitch.class.getName()}, new BackendOperations(offer, active, this::missingEngine), null);
     }
 
     /** The member will open its store in another directory. */

@@ -12,7 +12,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Outcome;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.api.trial.EngineTrial;
+import dev.quoin.api.trial.EngineSwitch;
 import dev.quoin.operations.work.RunningOperation;
 import java.time.Duration;
 import java.util.List;
@@ -52,19 +52,20 @@ final class BackendMigrations {
 
     @Nullable
     String switchTo(RunningOperation operation, String engine) throws OperationException {
-        Backends backends = present();
+        Backends backends = require(tracker.backends());
         return carry(operation, progress -> backends.switchTo(engine, progress));
     }
 
     @Nullable
     String switchTo(RunningOperation operation, String engine, Duration trial, CallCounter calls)
             throws OperationException {
-        if (trial.isZero() || !(present() instanceof EngineTrial backends)) {
+        if (trial.isZero()) {
             return switchTo(operation, engine);
         }
+        EngineSwitch engines = require(tracker.engineSwitch());
         return carry(
                 operation,
-                listener -> backends.switchTo(engine, trial, calls, progress -> {
+                listener -> engines.switchTo(engine, trial, calls, progress -> {
                     if (progress.step() == MoveProgress.Step.CHECK && progress.millisLeft() < 0) {
                         operation.now("trying the new engine", Step.Amount.NONE);
                     } else {
@@ -75,7 +76,7 @@ final class BackendMigrations {
 
     @Nullable
     String defragment(RunningOperation operation) throws OperationException {
-        Backends backends = present();
+        Backends backends = require(tracker.backends());
         return carry(operation, backends::defragment);
     }
 
@@ -86,12 +87,11 @@ final class BackendMigrations {
         return move == null ? Optional.empty() : Optional.of(new ObservedMigration(move));
     }
 
-    private Backends present() throws OperationException {
-        Backends backends = tracker.backends();
-        if (backends == null) {
+    private static <T> T require(@Nullable T service) throws OperationException {
+        if (service == null) {
             throw new OperationException("the bundle dev.quoin.backend is not running", "quoin bundle start backend");
         }
-        return backends;
+        return service;
     }
 
     @FunctionalInterface

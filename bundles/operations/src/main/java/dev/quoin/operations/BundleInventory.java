@@ -5,8 +5,8 @@ import dev.quoin.api.status.StatusSource;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
-import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.PluginCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,7 +38,7 @@ final class BundleInventory implements StatusSource {
     private final AddedBundles added;
     private final Overrides overrides;
     private final Version release;
-    private final LocalTrial trial;
+    private final PluginCalls calls;
 
     private record Hashed(List<Object> stamp, String hash) {}
 
@@ -51,8 +51,8 @@ final class BundleInventory implements StatusSource {
             AddedBundles added,
             Overrides overrides,
             Version release,
-            LocalTrial trial) {
-        this.trial = trial;
+            PluginCalls calls) {
+        this.calls = calls;
         this.bundles = bundles;
         this.components = components;
         this.added = added;
@@ -75,7 +75,7 @@ final class BundleInventory implements StatusSource {
 
     @Override
     public List<Problem> problems() {
-        return trial.failures().stream().map(Problem.Code.BUNDLES::with).toList();
+        return calls.failures().stream().map(Problem.Code.BUNDLES::with).toList();
     }
 
     @Override

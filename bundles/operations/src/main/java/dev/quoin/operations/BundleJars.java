@@ -1,17 +1,17 @@
 package dev.quoin.operations;
 
+import dev.quoin.api.calls.CallCounter;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.api.trial.CallCounter;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.work.AddedBundles;
-import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.OpenDeployment;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.PluginCalls;
 import dev.quoin.operations.work.UpdateCheck;
 import dev.quoin.os.FailureText;
 import dev.quoin.settings.update.FallbackJars;
@@ -41,7 +41,7 @@ record BundleJars(
         Components components,
         MemberTracker tracker,
         UpdateCheck check,
-        LocalTrial trial,
+        PluginCalls calls,
         OpenDeployment deployment)
         implements ManagedBundles {
     @Override
@@ -66,33 +66,33 @@ record BundleJars(
 
     @Override
     public List<CallCounter> counters() {
-        return trial.counters();
+        return calls.counters();
     }
 
     @Override
     public List<String> failures() {
-        return trial.failures();
+        return calls.failures();
     }
 
     @Override
     public ManagedBundles withStepTimeout(Duration stepTimeout) {
         BundleOperations deployed = operations().with(new OperationPolicy(stepTimeout, true));
-        return new BundleJars(bundles, added, overrides, deployed, components, tracker, check, trial, deployment);
+        return new BundleJars(bundles, added, overrides, deployed, components, tracker, check, calls, deployment);
     }
 
     @Override
     public String interruptPlugins() {
-        return trial.deadlines().interrupt(false);
+        return calls.deadlines().interrupt(false);
     }
 
     @Override
     public String stuck() {
-        return trial.deadlines().stuck();
+        return calls.deadlines().stuck();
     }
 
     @Override
-    public Operation switchBackend(String engine, Duration time, CallCounter calls) throws OperationException {
-        return operations().switchBackend(engine, time, calls);
+    public Operation switchBackend(String engine, Duration time, CallCounter counter) throws OperationException {
+        return operations().switchBackend(engine, time, counter);
     }
 
     @Override

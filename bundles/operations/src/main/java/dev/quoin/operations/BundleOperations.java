@@ -11,6 +11,7 @@ import dev.quoin.api.providers.Provider;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.api.trial.Trial;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -18,7 +19,6 @@ import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
-import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Readiness;
@@ -260,7 +260,7 @@ final class BundleOperations implements Operations {
     @Override
     public Operation switchBackend(String written) throws OperationException {
         String engine = spelled(written);
-        Duration trial = delegates.bundles.has("backend." + engine) ? Duration.ZERO : LocalTrial.QUIET;
+        Duration trial = delegates.bundles.has("backend." + engine) ? Duration.ZERO : Trial.QUIET;
         return switchBackend(engine, trial, new CallCounter(CallCounter.Kind.ENGINE, ""));
     }
 

@@ -12,6 +12,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.api.status.MemberProblems;
 import dev.quoin.api.status.Problem;
+import dev.quoin.api.trial.EngineSwitch;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -31,6 +32,7 @@ final class MemberTracker {
     private volatile @Nullable Member member;
     private volatile @Nullable GatedMember gated;
     private volatile @Nullable Backends backends;
+    private volatile @Nullable EngineSwitch engineSwitch;
     private volatile @Nullable SettingsCheck settings;
     private volatile @Nullable MemberProblems statusProblems;
 
@@ -62,6 +64,21 @@ final class MemberTracker {
         if (backends == gone) {
             backends = null;
         }
+    }
+
+    void bind(EngineSwitch arrived) {
+        engineSwitch = arrived;
+    }
+
+    void unbind(EngineSwitch gone) {
+        if (engineSwitch == gone) {
+            engineSwitch = null;
+        }
+    }
+
+    @Nullable
+    EngineSwitch engineSwitch() {
+        return engineSwitch;
     }
 
     void bind(SettingsCheck arrived) {

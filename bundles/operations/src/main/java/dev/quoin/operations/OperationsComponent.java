@@ -11,6 +11,7 @@ import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.api.status.MemberProblems;
 import dev.quoin.api.status.StatusSource;
+import dev.quoin.api.trial.EngineSwitch;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
@@ -122,6 +123,15 @@ public final class OperationsComponent {
 
     void unbindBackends(Backends backends) {
         tracker.unbind(backends);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindEngineSwitch(EngineSwitch engineSwitch) {
+        tracker.bind(engineSwitch);
+    }
+
+    void unbindEngineSwitch(EngineSwitch engineSwitch) {
+        tracker.unbind(engineSwitch);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)

@@ -21,15 +21,15 @@ import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.Deadlines;
 import dev.quoin.operations.work.LateProviders;
 import dev.quoin.operations.work.Launcher;
-import dev.quoin.operations.work.LocalTrial;
 import dev.quoin.operations.work.MemberHold;
 import dev.quoin.operations.work.OpenDeployment;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.PluginCalls;
 import dev.quoin.operations.work.PluginThreads;
 import dev.quoin.operations.work.Ports;
-import dev.quoin.operations.work.ProviderTrial;
+import dev.quoin.operations.work.ProviderChange;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
@@ -108,10 +108,10 @@ final class OperationsWiring implements AutoCloseable {
         Overrides overrides = new Overrides(path(context, OVERRIDES), added);
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
-        LocalTrial trial = new LocalTrial(context, new Deadlines(PluginThreads.of(bundles, added)));
-        thread = new OperationThread(System::nanoTime, trial.deadlines());
+        PluginCalls calls = new PluginCalls(context, new Deadlines(PluginThreads.of(bundles, added)));
+        thread = new OperationThread(System::nanoTime, calls.deadlines());
         inventory = new BundleInventory(
-                bundles, components, added, overrides, context.getBundle().getVersion(), trial);
+                bundles, components, added, overrides, context.getBundle().getVersion(), calls);
         ComponentStates componentStates = new ComponentStates(runtime, context);
         // A container also runs other products, whose components say nothing about the member.
         Predicate<Bundle> watched = bundle -> added.isUsed() || InstalledBundles.usesOurs(bundle);
@@ -121,7 +121,7 @@ final class OperationsWiring implements AutoCloseable {
                         .flatMap(bundle -> componentStates.read(bundle).stream())
                         .toList(),
                 questions::later);
-        check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context), trial);
+        check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context), calls);
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingBundles(
                 lacks::find,
@@ -129,7 +129,7 @@ final class OperationsWiring implements AutoCloseable {
                 readiness::failure,
                 failedComponents,
                 context.getProperty(Constants.FRAMEWORK_UUID));
-        missing.reportStuck(trial.deadlines()::stuck);
+        missing.reportStuck(calls.deadlines()::stuck);
         prerequisites =
                 new Prerequisites(bundles, components, new Ports(context), tracker::hasSettings, readiness::failure);
         prerequisites.configured(isConfigured(config));
@@ -166,7 +166,7 @@ final class OperationsWiring implements AutoCloseable {
                         startStop,
                         new BundleUpdate(updates),
                         new BundleInstall(
-                                context, bundles, components, added, overrides, check, new ProviderTrial(updates)),
+                                context, bundles, components, added, overrides, check, new ProviderChange(updates)),
                         new BundleUninstall(
                                 needs,
                                 added,
@@ -174,11 +174,11 @@ final class OperationsWiring implements AutoCloseable {
                                 missing,
                                 readiness,
                                 tracker::engine,
-                                new ProviderTrial(updates)),
+                                new ProviderChange(updates)),
                         thread),
                 config,
                 OperationPolicy.LOCAL);
-        jars = new BundleJars(bundles, added, overrides, operations, components, tracker, check, trial, deployment);
+        jars = new BundleJars(bundles, added, overrides, operations, components, tracker, check, calls, deployment);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = reason -> {
             missing.failureIsPrivate(

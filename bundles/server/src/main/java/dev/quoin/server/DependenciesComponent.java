@@ -20,7 +20,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
-import dev.quoin.api.trial.FilterTrial;
+import dev.quoin.api.trial.FilterSamples;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.access.filter.ExemptKeys;
@@ -56,8 +56,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
  */
 @Component(
         name = "dev.quoin.server.AssembledParts",
-        service = {DependenciesComponent.class, CallCounters.class, FilterTrial.class})
-public final class DependenciesComponent implements CallCounters, FilterTrial {
+        service = {DependenciesComponent.class, CallCounters.class, FilterSamples.class})
+public final class DependenciesComponent implements CallCounters, FilterSamples {
 
     private final RelayedMeters meters = new RelayedMeters();
     private final BoundBacklog backlog = new BoundBacklog();

@@ -17,4 +17,10 @@ public interface DeploymentGate {
 
     /** Service property, {@code Boolean}: whether the member runs deployed bundles, configurations or required filters. */
     String ACTIVE = "quoin.deploy.active";
+
+    /**
+     * Service property, {@code String[]}: the bundles that are being changed. Their filters see only samples, and the clients'
+     * requests wait for them.
+     */
+    String CHANGING = "quoin.deploy.changing";
 }

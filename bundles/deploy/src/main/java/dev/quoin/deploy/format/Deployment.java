@@ -26,7 +26,7 @@ public record Deployment(
         Content previous,
         String previousEngine,
         List<String> members,
-        Trial trial,
+        TrialSettings trial,
         List<Content> earlier) {
     public static final int FORMAT = 1;
     public static final String KEY = "_quoin/deploy/deployment";
@@ -35,7 +35,7 @@ public record Deployment(
 
     /** Supplies what the documents of release 1.1.0 lack. */
     public Deployment {
-        trial = Objects.requireNonNullElse(trial, Trial.DEFAULT);
+        trial = Objects.requireNonNullElse(trial, TrialSettings.DEFAULT);
         earlier = Objects.requireNonNullElse(earlier, List.of());
     }
 
@@ -49,7 +49,7 @@ public record Deployment(
             Content previous,
             String previousEngine,
             List<String> members) {
-        this(format, purpose, cluster, serial, content, previous, previousEngine, members, Trial.DEFAULT, List.of());
+        this(format, purpose, cluster, serial, content, previous, previousEngine, members, TrialSettings.DEFAULT, List.of());
     }
 
     /** Tells what the signature permits. */

@@ -9,7 +9,7 @@ import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.api.trial.CallWatch;
+import dev.quoin.api.trial.Trial;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -54,7 +54,7 @@ public final class FrameworkInstallation implements Installation {
     private final RequestTrial requests;
     private final FileHashes hashes = new FileHashes();
     private BooleanSupplier abandoned = () -> false;
-    private @Nullable CallWatch lastWatch;
+    private @Nullable Trial lastWatch;
 
     public FrameworkInstallation(
             BundleContext context,
@@ -148,7 +148,7 @@ public final class FrameworkInstallation implements Installation {
     @Override
     public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
             throws DeployException {
-        CallWatch watch = new CallWatch(requests, bundles);
+        Trial watch = new Trial(requests, bundles);
         lastWatch = watch;
         release.run();
         return requests.follow(watch, time, abandoned, progress);

@@ -1,7 +1,6 @@
 package dev.quoin.deploy.local;
 
 import dev.quoin.api.deploy.DeploymentGate;
-import dev.quoin.api.trial.FilterTrial;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,7 @@ public final class GateRegistration implements DeploymentGate {
                 requiredFilters.toArray(String[]::new),
                 ACTIVE,
                 active,
-                FilterTrial.CHANGING,
+                DeploymentGate.CHANGING,
                 changing.toArray(String[]::new)));
         if (registration == null) {
             registration = context.registerService(DeploymentGate.class, this, properties);

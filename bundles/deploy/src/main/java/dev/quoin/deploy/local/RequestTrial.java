@@ -5,9 +5,9 @@ import com.google.protobuf.Message;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
-import dev.quoin.api.trial.CallWatch;
-import dev.quoin.api.trial.FilterTrial;
+import dev.quoin.api.trial.FilterSamples;
 import dev.quoin.api.trial.Secrets;
+import dev.quoin.api.trial.Trial;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sample;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -41,13 +41,13 @@ record RequestTrial(BundleContext context, Services services) implements CallCou
     }
 
     void check(Sample sample) throws DeployException {
-        ServiceReference<FilterTrial> reference = context.getServiceReference(FilterTrial.class);
-        FilterTrial filters = reference == null ? null : context.getService(reference);
+        ServiceReference<FilterSamples> reference = context.getServiceReference(FilterSamples.class);
+        FilterSamples filters = reference == null ? null : context.getService(reference);
         if (filters == null) {
             throw new DeployException("cannot check the samples, because the member is not running");
         }
-        CallWatch watch =
-                new CallWatch(this, counters().stream().map(CallCounter::bundle).toList());
+        Trial watch =
+                new Trial(this, counters().stream().map(CallCounter::bundle).toList());
         try {
             Message request = request(sample);
             String method = request.getDescriptorForType().getName().replace("Request", "");
@@ -92,11 +92,11 @@ record RequestTrial(BundleContext context, Services services) implements CallCou
     }
 
     /** Returns the number of requests, unless the watch finds a failure within the time. */
-    long follow(CallWatch watch, Duration time, BooleanSupplier abandoned, Consumer<String> progress)
+    long follow(Trial watch, Duration time, BooleanSupplier abandoned, Consumer<String> progress)
             throws DeployException {
         long end = System.nanoTime() + time.toNanos();
         AtomicLong leftAtReport = new AtomicLong(time.toNanos());
-        String failure = watch.await(() -> end, () -> {
+        String failure = watch.runFor(time, () -> {
             services.requireRunning();
             if (leftAtReport.get() > Math.max(0, end - System.nanoTime())) {
                 progress.accept(TimeUnit.NANOSECONDS.toSeconds(leftAtReport.getAndAdd(-REPORT_NANOS)) + " s left, "

@@ -3,7 +3,7 @@ package dev.quoin.deploy.local;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class Services {
     public final AtomicReference<@Nullable PeerTransports> peers = new AtomicReference<>();
 
     /** The deadline of the steps of the latest change. */
-    volatile Duration stepTimeout = Duration.ofMillis(Trial.DEFAULT.stepMillis());
+    volatile Duration stepTimeout = Duration.ofMillis(TrialSettings.DEFAULT.stepMillis());
 
     /** Gives the symbolic names of the bundles that provide the storage engine of a name. */
     final Function<String, List<String>> engineBundles;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.SignedDeployment;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import dev.quoin.deploy.rollout.LocalState;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class StateFileTest {
         LocalState read = new StateFile(directory, services).get();
 
         assertThat(read.intent().turn().process()).isEmpty();
-        assertThat(read.signed().read().trial()).isEqualTo(Trial.DEFAULT);
+        assertThat(read.signed().read().trial()).isEqualTo(TrialSettings.DEFAULT);
         assertThat(read.signed().read().earlier()).isEmpty();
     }
 

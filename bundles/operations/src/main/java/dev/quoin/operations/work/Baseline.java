@@ -3,6 +3,7 @@ package dev.quoin.operations.work;
 import dev.quoin.operations.bundles.InstalledBundles;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.framework.Bundle;
@@ -20,6 +21,7 @@ import org.osgi.framework.BundleContext;
  * @param offered the interfaces of all registered services, and {@code ports-open} if the ports were open
  * @param member the state that the member must reach afterwards
  * @param deployed see {@link OperationPolicy#deployed}
+ * @param removal whether the change removes the bundle, and does not add or replace it
  */
 record Baseline(
         Set<Long> changed,
@@ -29,7 +31,8 @@ record Baseline(
         Set<String> awaited,
         Set<String> offered,
         Readiness.Goal member,
-        boolean deployed) {
+        boolean deployed,
+ boolean removal) {
 
     /**
      * Returns the baseline of a change that takes something back. It demands only that Quoin's other bundles work as before: what
@@ -41,7 +44,16 @@ record Baseline(
             Bundle owner = context.getBundle(Long.parseLong(key.substring(0, key.indexOf('/'))));
             return owner == null || bundles.contains(owner) || !InstalledBundles.isOurs(owner);
         });
-        return new Baseline(changed, restarted, kept, broken, awaited, offered, member, deployed);
+        return new Baseline(changed, restarted, kept, broken, awaited, offered, member, deployed, removal);
+    }
+
+    Baseline forRemoval(boolean removes) {
+        return new Baseline(changed, restarted, working, broken, awaited, offered, member, deployed, removes);
+    }
+
+    /** Returns the words with which a message refers to the changed bundle. */
+    String withOrWithoutIt() {
+        return removal ? "without it" : "with it";
     }
 
     /** In JDK types only: the launcher keeps it while this bundle is refreshed, and hands it to the next revision. */
@@ -65,20 +77,22 @@ record Baseline(
                 deployed);
     }
 
+    /** Reads the result of {@link #toMap}. The launcher only ever replaces a bundle. */
     static Baseline of(Map<String, Object> map) {
         return new Baseline(
-                value(map, "changed", Set.of()),
-                value(map, "restarted", Set.of()),
-                value(map, "working", Map.of()),
-                value(map, "broken", Set.of()),
-                value(map, "awaited", Set.of()),
-                value(map, "offered", Set.of()),
-                Readiness.Goal.valueOf(value(map, "member", Readiness.Goal.NONE.name())),
-                value(map, "deployed", false));
+                value(map, "changed"),
+                value(map, "restarted"),
+                value(map, "working"),
+                value(map, "broken"),
+                value(map, "awaited"),
+                value(map, "offered"),
+                Readiness.Goal.valueOf(value(map, "member")),
+                value(map, "deployed"),
+                false);
     }
 
-    @SuppressWarnings("unchecked") // toMap wrote it
-    private static <T> T value(Map<String, Object> map, String key, T absent) {
-        return (T) map.getOrDefault(key, absent);
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // toMap wrote it
+    private static <T> T value(Map<String, Object> map, String key) {
+        return (T) Objects.requireNonNull(map.get(key), key);
     }
 }

@@ -40,7 +40,7 @@ public final class BundleInstall {
     private final AddedBundles added;
     private final Overrides overrides;
     private final UpdateCheck check;
-    private final ProviderTrial trial;
+    private final ProviderChange providerChange;
 
     public BundleInstall(
             BundleContext context,
@@ -49,8 +49,8 @@ public final class BundleInstall {
             AddedBundles added,
             Overrides overrides,
             UpdateCheck check,
-            ProviderTrial trial) {
-        this.trial = trial;
+            ProviderChange providerChange) {
+        this.providerChange = providerChange;
         this.check = check;
         this.context = context;
         this.bundles = bundles;
@@ -70,10 +70,11 @@ public final class BundleInstall {
             resolve(installed);
             operation.now("starting");
             if (jars.stream().anyMatch(CandidateJar::mayProvide)) {
-                trial.run(
+                providerChange.run(
                         operation,
                         installed,
-                        () -> start(installed),
+ false,
+ () -> start(installed),
                         () -> finish(operation, jars, installed),
                         () -> installed.forEach(this::rollBack));
             } else {

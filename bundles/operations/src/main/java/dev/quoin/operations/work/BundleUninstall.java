@@ -32,7 +32,7 @@ public final class BundleUninstall {
     private final MissingBundles missing;
     private final Readiness readiness;
     private final Supplier<String> engine;
-    private final ProviderTrial trial;
+    private final ProviderChange providerChange;
 
     /** {@code engine} names the active storage engine, or is empty while no store is open. */
     public BundleUninstall(
@@ -42,8 +42,8 @@ public final class BundleUninstall {
             MissingBundles missing,
             Readiness readiness,
             Supplier<String> engine,
-            ProviderTrial trial) {
-        this.trial = trial;
+            ProviderChange providerChange) {
+        this.providerChange = providerChange;
         this.needs = needs;
         this.added = added;
         this.overrides = overrides;
@@ -54,7 +54,7 @@ public final class BundleUninstall {
 
     /** Returns the result message for the user. */
     public String uninstall(RunningOperation operation, Bundle target) throws OperationException {
-        CoreProviders providers = new CoreProviders(trial.context().framework());
+        CoreProviders providers = new CoreProviders(providerChange.context().framework());
         boolean provider = providers.isThirdParty(target) && !providers.isOnlyProvider(target);
         refuseIfMemberNeeds(target, provider);
         refuseIfImported(target);
@@ -71,7 +71,7 @@ public final class BundleUninstall {
     private void removeProvider(RunningOperation operation, Bundle target) throws OperationException {
         boolean ran = target.getState() == Bundle.ACTIVE;
         try {
-            trial.run(operation, List.of(target), () -> StartStop.haltAnyway(target), () -> remove(target), () -> {
+            providerChange.run(operation, List.of(target), true, () -> StartStop.haltAnyway(target), () -> remove(target), () -> {
                 if (ran) {
                     StartStop.start(target, "");
                 }
@@ -79,7 +79,7 @@ public final class BundleUninstall {
         } catch (OperationException e) {
             throw new OperationException(
                     InstalledBundles.name(target) + " stays installed: "
-                            + e.reason().replaceFirst("^(the member fails( to start)?) with it", "$1 without it"),
+                            + e.reason(),
                     e.advice(),
                     e);
         }

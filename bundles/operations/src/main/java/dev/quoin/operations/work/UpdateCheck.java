@@ -3,6 +3,7 @@ package dev.quoin.operations.work;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
+import dev.quoin.api.trial.Trial;
 import dev.quoin.operations.bundles.ComponentState;
 import dev.quoin.operations.bundles.ComponentStates;
 import dev.quoin.operations.bundles.Components;
@@ -32,7 +33,7 @@ import org.osgi.framework.Bundle;
  * cannot be bound, the ports do not open again, or the member does not serve within 30 s; a member that had no quorum
  * only has to open its data.
  *
- * <p>A third party's bundle must also return from its start and stop within 30 s, and pass the {@link LocalTrial}. With
+ * <p>A third party's bundle must also return from its start and stop within 30 s, and pass the {@link Trial}. With
  * a third party's provider of a core service, the member must find its data and not fail within half a second.
  *
  * <p>The checks do not load every class, so a jar that lacks one can pass them. A stopped bundle's components are not
@@ -52,7 +53,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     private final ComponentStates states;
     private final Readiness readiness;
     private final Ports ports;
-    private final LocalTrial trial;
+    private final PluginCalls calls;
 
     /** @param watched selects the bundles whose components are checked, besides those that an update restarts */
     public UpdateCheck(
@@ -61,8 +62,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
             ComponentStates states,
             Readiness readiness,
             Ports ports,
-            LocalTrial trial) {
-        this.trial = trial;
+            PluginCalls calls) {
+        this.calls = calls;
         this.ports = ports;
         this.bundles = bundles;
         this.watched = watched;
@@ -96,7 +97,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
                 }
             }
         }
-        return new Baseline(ids(changed), ids, working, broken, awaited, offered, member, policy.deployed());
+        return new Baseline(ids(changed), ids, working, broken, awaited, offered, member, policy.deployed(), false);
     }
 
     /**
@@ -106,10 +107,10 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
      */
     void verify(Baseline before, Supplier<String> failure) throws OperationException {
         try {
-            trial.deadlines().requireMet();
+            calls.deadlines().requireMet();
             awaitAsBefore(before, orShutdown(failure));
-            trial.run(
-                    bundles.list(true).stream()
+            runTrial(
+ bundles.list(true).stream()
                             .filter(bundle -> before.restarted().contains(bundle.getBundleId()))
                             .toList(),
                     before.deployed());
@@ -120,24 +121,24 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
 
     /** Throws if the member fails or hangs on its first requests with a third party's provider. */
     void watchProviders(Baseline before, Supplier<String> failure) throws OperationException {
-        long end = System.nanoTime() + LocalTrial.QUIET.toNanos();
+        long end = System.nanoTime() + Trial.QUIET.toNanos();
         while (failure.get().isEmpty() && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
         }
         if (before.member() == Readiness.Goal.SERVING && readiness.goal() != Readiness.Goal.SERVING) {
             interruptProviders();
         }
-        trial.deadlines().requireMet();
+        calls.deadlines().requireMet();
         String reason = failure.get();
         if (!reason.isEmpty()) {
-            throw new OperationException("the member fails with it: " + reason, "See the member's log for details.");
+            throw new OperationException("the member fails " + before.withOrWithoutIt() + ": " + reason, "See the member's log for details.");
         }
     }
 
     /** Interrupts a provider that hangs on one of the member's threads, which keeps the data directory open. */
     void interruptProviders() {
         if (!bundles.providers().thirdParties().isEmpty()) {
-            trial.deadlines().interrupt(false);
+            calls.deadlines().interrupt(false);
         }
     }
 
@@ -163,7 +164,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         String reason = readiness.await(before.member(), failure);
         if (reason != null) {
             throw new OperationException(
-                    "the member fails to start with it: " + reason, "See the member's log for details.");
+                    "the member fails to start " + before.withOrWithoutIt() + ": " + reason, "See the member's log for details.");
         }
         settle(
                 before,
@@ -173,7 +174,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         Optional<String> closed = awaitPorts(before, failure);
         if (closed.isPresent()) {
             throw new OperationException(
-                    "the ports do not open with it: " + closed.orElseThrow(), "See the member's log for details.");
+                    "the ports do not open " + before.withOrWithoutIt() + ": " + closed.orElseThrow(), "See the member's log for details.");
         }
     }
 
@@ -197,18 +198,30 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
 
     /** Returns once the components of bundles that were just started work, or wait for a service. */
     void verifyStarted(Collection<Bundle> started) throws OperationException {
-        trial.deadlines().requireMet();
+        calls.deadlines().requireMet();
         Set<Long> ids = ids(started);
-        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE, false);
-        new UpdateCheck(bundles, bundle -> false, states, readiness, ports, trial).settle(none, type -> true);
-        trial.deadlines().requireMet();
+        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE, false, false);
+        new UpdateCheck(bundles, bundle -> false, states, readiness, ports, calls).settle(none, type -> true);
+        calls.deadlines().requireMet();
         refuseShutdown();
     }
 
     /** Returns once bundles that were just installed have passed their trial. */
     void tryInstalled(Collection<Bundle> installed, OperationPolicy policy) throws OperationException {
-        trial.run(installed, policy.deployed());
+        runTrial(installed, policy.deployed());
         refuseShutdown();
+    }
+
+    /** Throws if a plugin has missed its deadline, or fails on its first requests. A deployment runs one trial after all its steps. */
+    private void runTrial(Collection<Bundle> changed, boolean deployed) throws OperationException {
+        calls.deadlines().requireMet();
+        if (deployed || changed.stream().anyMatch(InstalledBundles::isOurs)) {
+            return;
+        }
+        String failure = new Trial(calls, changed.stream().map(InstalledBundles::name).toList()).runUntilQuiet();
+        if (!failure.isEmpty()) {
+            throw new OperationException(failure, "See the member's log for details.");
+        }
     }
 
     /** Waits for the member after a rollback, and returns why it has not recovered. Waiting for its cluster counts as recovered. */

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 
 /**
- * What {@link BundleUpdate} and {@link ProviderTrial} need to change a bundle, check the result and roll back.
+ * What {@link BundleUpdate} and {@link ProviderChange} need to change a bundle, check the result and roll back.
  *
  * @param engine supplies the name of the active storage engine
  */

@@ -1,7 +1,6 @@
 package dev.quoin.server.access.filter;
 
 import dev.quoin.api.deploy.DeploymentGate;
-import dev.quoin.api.trial.FilterTrial;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,7 +25,7 @@ record DeploymentDemands(boolean enforced, String waitingFor, List<String> requi
                 enforced,
                 String.valueOf(gate.get(DeploymentGate.WAITING_FOR)),
                 gate.get(DeploymentGate.REQUIRED_FILTERS) instanceof String[] names ? List.of(names) : List.of(),
-                gate.get(FilterTrial.CHANGING) instanceof String[] bundles ? List.of(bundles) : List.of());
+                gate.get(DeploymentGate.CHANGING) instanceof String[] bundles ? List.of(bundles) : List.of());
     }
 
     boolean holdsRequests() {

@@ -129,7 +129,7 @@ public final class FilterChain implements AutoCloseable {
         proceed(new Passage(this, request, reply, serve));
     }
 
-    /** Implements {@code FilterTrial.check}. */
+    /** Implements {@code FilterSamples.check}. */
     public CompletableFuture<Optional<String>> checkSample(String method, Message request, String user) {
         boolean root = user.isEmpty() || user.equals("root");
         return exemptKeys.cover(request, root)

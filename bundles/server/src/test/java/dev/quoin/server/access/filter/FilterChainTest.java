@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.quoin.api.deploy.DeploymentGate;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.FilterState.Condition;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.trial.CallCounter;
-import dev.quoin.api.trial.FilterTrial;
 import dev.quoin.itests.support.CarelessException;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
@@ -78,7 +78,7 @@ class FilterChainTest {
                 },
                 Map.of());
         CallCounter calls = chain.counters().get(0);
-        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, new String[] {calls.bundle()}));
+        chain.putDeploymentGate(Map.of(DeploymentGate.CHANGING, new String[] {calls.bundle()}));
         var waiting = send("bob", "Put", PUT);
 
         assertThat(chain.checkSample("Put", PUT, "").join()).isEmpty();
@@ -96,7 +96,7 @@ class FilterChainTest {
     void whatAFilterSawWaitsDuringItsChangeAlsoIfItsSuccessorOverlooksIt() {
         add(request -> {}, Map.of(RequestFilter.METHODS, "Put"));
         String[] bundles = {chain.counters().get(0).bundle()};
-        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, bundles));
+        chain.putDeploymentGate(Map.of(DeploymentGate.CHANGING, bundles));
         registered.get(0).put(RequestFilter.METHODS, "Txn");
         chain.put(request -> {}, registered.get(0));
 
@@ -179,7 +179,7 @@ class FilterChainTest {
     void theBacklogOfHeldRequestsIsNoFailureOfTheFilter() {
         add(request -> LockSupport.parkNanos(Duration.ofMillis(20).toNanos()), Map.of());
         CallCounter calls = chain.counters().get(0);
-        chain.putDeploymentGate(Map.of(FilterTrial.CHANGING, new String[] {calls.bundle()}));
+        chain.putDeploymentGate(Map.of(DeploymentGate.CHANGING, new String[] {calls.bundle()}));
         send(5_000, "alice");
         var last = send("alice", "Put", PUT);
         chain.putDeploymentGate(Map.of());

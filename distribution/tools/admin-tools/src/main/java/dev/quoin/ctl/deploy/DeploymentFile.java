@@ -5,7 +5,7 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.format.Setting;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.gocompat.flags.Spaces;
@@ -43,7 +43,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * @param cluster the cluster for which the file is meant, or the empty string for any
  * @param jars the path of each bundle's jar by its hash
  */
-record DeploymentFile(String cluster, Content content, Map<String, Path> jars, Trial trial) {
+record DeploymentFile(String cluster, Content content, Map<String, Path> jars, TrialSettings trial) {
     private static final int BYTES_MAX = 1 << 20;
     private static final List<String> FIELDS = List.of(
             "bundles", "configurations", "required-filters", "engine", "cluster", "trial", "step-timeout", "samples");
@@ -104,14 +104,14 @@ record DeploymentFile(String cluster, Content content, Map<String, Path> jars, T
                 .toList();
     }
 
-    private static Trial trial(Map<String, Node> fields) throws DeployException {
+    private static TrialSettings trial(Map<String, Node> fields) throws DeployException {
         List<Sample> samples = new ArrayList<>();
         for (Node item : sequence(fields.get("samples"))) {
             samples.add(sample(item));
         }
-        Trial trial = new Trial(
-                millis(fields, "trial", Trial.DEFAULT.millis()),
-                millis(fields, "step-timeout", Trial.DEFAULT.stepMillis()),
+        TrialSettings trial = new TrialSettings(
+                millis(fields, "trial", TrialSettings.DEFAULT.millis()),
+                millis(fields, "step-timeout", TrialSettings.DEFAULT.stepMillis()),
                 samples);
         trial.validate();
         return trial;

@@ -10,7 +10,7 @@ import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import java.security.PrivateKey;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
                         + " cannot be verified, so nothing was signed: the member's copy was edited, or its key was withdrawn. Give another member in --endpoints, or first apply the file that is in force");
     }
 
-    Deployment applying(Content content, Trial trial) throws DeployException {
+    Deployment applying(Content content, TrialSettings trial) throws DeployException {
         Deployment current = report.signed().read();
         // If the rollout fails, such members must neither run the snapshot's content nor serve without any.
         Content inForce = isUnverifiedRestore() ? content : current.goal(report.outcome());
@@ -75,7 +75,7 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
             throw unverified();
         }
         Deployment current = report.signed().read();
-        Trial none = new Trial(0, current.trial().stepMillis(), List.of());
+        TrialSettings none = new TrialSettings(0, current.trial().stepMillis(), List.of());
         if (report.outcome() == Outcome.ROLLING) {
             // What has never been in force is nothing to return to.
             boolean again = current.purpose() == Deployment.Purpose.ROLLBACK;
@@ -110,7 +110,7 @@ record NextDeployment(ClusterReport report, PrivateKey key) {
     }
 
     private Deployment next(
-            Deployment.Purpose purpose, Content content, Content previous, Trial trial, List<Content> earlier)
+            Deployment.Purpose purpose, Content content, Content previous, TrialSettings trial, List<Content> earlier)
             throws DeployException {
         content.validate();
         String engine = engines().size() == 1 ? engines().get(0) : "";

@@ -14,7 +14,7 @@ import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -309,7 +309,7 @@ final class RolloutRun {
         return true;
     }
 
-    private void sayRequests(ClusterReport report, Trial trial) {
+    private void sayRequests(ClusterReport report, TrialSettings trial) {
         List<Peer> tried = report.members().stream()
                 .filter(member ->
                          member.progress().requests() >= 0)

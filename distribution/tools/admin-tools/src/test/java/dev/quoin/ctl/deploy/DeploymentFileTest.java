@@ -9,7 +9,7 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.format.Setting;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.TestJar;
@@ -121,7 +121,7 @@ final class DeploymentFileTest {
         String text =
                 "{trial: 1m, step-timeout: 5s, samples: [{put: /a, value: 1.10, expect: pass}, {del: '', prefix: true, user: bob, expect: refuse}]}";
         assertThat(DeploymentFile.parse(text.getBytes(UTF_8), directory).trial())
-                .isEqualTo(new Trial(
+                .isEqualTo(new TrialSettings(
                         60_000,
                         5_000,
                         List.of(

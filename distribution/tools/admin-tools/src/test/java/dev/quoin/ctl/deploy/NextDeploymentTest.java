@@ -14,7 +14,7 @@ import dev.quoin.deploy.format.Peer;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.format.SigningKeys;
-import dev.quoin.deploy.format.Trial;
+import dev.quoin.deploy.format.TrialSettings;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -60,9 +60,9 @@ final class NextDeploymentTest {
 
     @Test
     void theWayBackOutlastsRepeatedAndFailedDeployments() throws DeployException {
-        Deployment rotated = after(CURRENT, Outcome.COMPLETE).applying(SECOND, Trial.DEFAULT);
-        Deployment failed = after(rotated, Outcome.COMPLETE).applying(Content.EMPTY, Trial.DEFAULT);
-        Deployment again = after(failed, Outcome.FAILED).applying(SECOND, Trial.DEFAULT);
+        Deployment rotated = after(CURRENT, Outcome.COMPLETE).applying(SECOND, TrialSettings.DEFAULT);
+        Deployment failed = after(rotated, Outcome.COMPLETE).applying(Content.EMPTY, TrialSettings.DEFAULT);
+        Deployment again = after(failed, Outcome.FAILED).applying(SECOND, TrialSettings.DEFAULT);
         Deployment back = after(again, Outcome.COMPLETE).rollingBack();
 
         assertThat(back.content()).isEqualTo(FIRST);
@@ -101,8 +101,8 @@ final class NextDeploymentTest {
         NextDeployment next = after(CURRENT, other, Outcome.COMPLETE, ClusterReport.Verified.NO);
 
         assertThatThrownBy(next::rollingBack).hasMessageContaining("cannot be verified");
-        assertThatThrownBy(() -> next.applying(FIRST, Trial.DEFAULT)).hasMessageContaining("cannot be verified");
-        assertThat(Json.write(next.applying(SECOND, Trial.DEFAULT))).doesNotContain("first");
+        assertThatThrownBy(() -> next.applying(FIRST, TrialSettings.DEFAULT)).hasMessageContaining("cannot be verified");
+        assertThat(Json.write(next.applying(SECOND, TrialSettings.DEFAULT))).doesNotContain("first");
         assertThat(after(CURRENT, own, Outcome.COMPLETE, ClusterReport.Verified.NO)
                         .rollingBack()
                         .content())

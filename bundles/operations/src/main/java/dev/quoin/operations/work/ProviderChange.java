@@ -12,18 +12,20 @@ import org.osgi.framework.Bundle;
  * Adds or removes providers of core services with the checks and the rollback of an update. The bundle {@code server} restarts
  * the member on the providers that result.
  */
-public record ProviderTrial(UpdateContext context) {
+public record ProviderChange(UpdateContext context) {
 
     /**
      * Throws after a failure, when the member is back on its earlier providers.
      *
+     * @param removes whether the bundles are removed, and not added
      * @param change starts or stops the bundles
      * @param finish runs once the member works with the change, and makes it permanent
      */
     void run(
             RunningOperation operation,
             List<Bundle> bundles,
-            SafeCaller.Task change,
+ boolean removes,
+ SafeCaller.Task change,
             SafeCaller.Task finish,
             SafeCaller.Task undo)
             throws OperationException {
@@ -31,7 +33,8 @@ public record ProviderTrial(UpdateContext context) {
         // The bundles' own components are not compared: they come or go with the change.
         Baseline before = context.check()
                 .baseline(List.of(), List.of(), readiness.goal(), operation.policy())
-                .ofQuoinWithout(bundles, context.framework());
+                .ofQuoinWithout(bundles, context.framework())
+.forRemoval(removes);
         FailureHandler failureHandler = FailureHandler.begin(context.framework(), readiness);
         ChangeNotice notice = ChangeNotice.of(
                 context.framework(),

@@ -8,8 +8,8 @@ import java.util.List;
  * @param millis for how long it watches the new code serve
  * @param stepMillis for how long a plugin may hang, or a member be silent in its turn
  */
-public record Trial(long millis, long stepMillis, List<Sample> samples) {
-    public static final Trial DEFAULT = new Trial(10_000, 30_000, List.of());
+public record TrialSettings(long millis, long stepMillis, List<Sample> samples) {
+    public static final TrialSettings DEFAULT = new TrialSettings(10_000, 30_000, List.of());
 
     private static final long MILLIS_MAX = 3_600_000;
     private static final long STEP_MILLIS_MIN = 1_000;

@@ -7,12 +7,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /** A service of {@code server} that takes sample requests through the request filters. It is thread-safe, and does not block. */
 @ProviderType
-public interface FilterTrial {
-    /**
-     * A property of the service {@code DeploymentGate}, {@code String[]}: the bundles that are being changed. Their filters see only
-     * samples, and the clients' requests wait for them.
-     */
-    String CHANGING = "quoin.deploy.changing";
+public interface FilterSamples {
+    
 
     /**
      * Asks the filters about a request, and does not execute it.

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** An extension of the service {@code Backends}. */
+/** A service of {@code backend} that switches to a storage engine only after it has tried that engine. It is thread-safe. */
 @ProviderType
-public interface EngineTrial {
+public interface EngineSwitch {
     /**
      * Switches the storage engine with a trial. During the trial the old engine serves, and the new one takes every write too.
      * The progress shows the trial as the step {@code CHECK} without an estimate.
