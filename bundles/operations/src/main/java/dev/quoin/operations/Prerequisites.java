@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +72,7 @@ final class Prerequisites {
     /** A plugin that uses the member may serve a protocol of its own. */
     private static boolean mayBeAnApi(Bundle bundle) {
         return !InstalledBundles.isOurs(bundle)
-                && String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                && InstalledBundles.manifest(bundle).imports()
                         .contains(Member.class.getPackageName());
     }
 

@@ -126,7 +126,7 @@ public final class CustomDistribution {
                 CHOICE_FILE,
                 "# The features of this distribution, by their names in features/*.xml.\n" + String.join("\n", chosen)
                         + "\n");
-        BundleCheck.check(files.values());
+        DistributionCheck.check(files.values());
         try {
             takeOver(files);
             replacements.rewrite(files).forEach(texts::putIfAbsent);

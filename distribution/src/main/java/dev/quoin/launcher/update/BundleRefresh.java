@@ -1,5 +1,6 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.common.resolve.BundleCheck;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
 import dev.quoin.os.FileOperations;
@@ -138,11 +139,9 @@ public final class BundleRefresh
 
     /** The next start of the process starts them too, and would fail for one that does not resolve. */
     private void requireResolved(List<Bundle> stopped) throws BundleException {
-        for (Bundle bundle : stopped) {
-            if (!wiring.resolveBundles(List.of(bundle))) {
-                throw new BundleException(
-                        bundle.getSymbolicName() + ", which is stopped, would have unresolved imports");
-            }
+        BundleCheck check = BundleCheck.resolve(stopped, wiring);
+        if (!check.passed()) {
+            throw new BundleException("a stopped bundle would have unresolved imports: " + check.describe("; "));
         }
     }
 
@@ -162,7 +161,10 @@ public final class BundleRefresh
             stop(order.others(running));
             replace(target, jar);
             refresh(target);
-            wiring.resolveBundles(running);
+            BundleCheck resolved = BundleCheck.resolve(running, wiring);
+            if (resolved.foundMissing()) {
+                throw new BundleException(resolved.describe("; "));
+            }
             start(order.others(running));
             long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             start(order.applyPath(running));

@@ -1,14 +1,11 @@
 package dev.quoin.deploy.format;
 
+import dev.quoin.common.manifest.BundleManifest;
 import dev.quoin.os.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 
 /**
  * One bundle of a deployment.
@@ -31,26 +28,17 @@ public record Artifact(String name, String version, String sha256, long size, Li
                 throw new DeployException(
                         jar + " has " + size + " bytes; the limit for a jar is " + (BYTES_MAX >> 20) + " MiB");
             }
-            Attributes headers = headers(jar);
-            String name = headers.getValue("Bundle-SymbolicName");
-            if (name == null) {
-                throw new DeployException(jar + " is not a bundle: its manifest has no Bundle-SymbolicName");
-            } else if (headers.getValue("Fragment-Host") != null) {
+            BundleManifest manifest = BundleManifest.read(jar);
+            String name = manifest.name()
+                    .orElseThrow(() ->
+                            new DeployException(jar + " is not a bundle: its manifest has no Bundle-SymbolicName"));
+            if (manifest.isFragment()) {
                 throw new DeployException(
                         jar + " is a fragment, which a running member cannot take; add it with quoin-distribution");
             }
-            String version = Objects.requireNonNullElse(headers.getValue("Bundle-Version"), "0.0.0");
-            return new Artifact(name.split(";", -1)[0].strip(), version.strip(), Sha256.of(jar), size, List.of());
+            return new Artifact(name, manifest.version(), Sha256.of(jar), size, List.of());
         } catch (IOException e) {
             throw new DeployException("cannot read " + jar + " as a jar: " + FailureText.of(e, jar), e);
-        }
-    }
-
-    /** Returns the main attributes of a jar's manifest. */
-    public static Attributes headers(Path jar) throws IOException {
-        try (JarFile file = new JarFile(jar.toFile(), false)) {
-            Manifest manifest = file.getManifest();
-            return manifest == null ? new Attributes() : manifest.getMainAttributes();
         }
     }
 
@@ -66,7 +54,7 @@ public record Artifact(String name, String version, String sha256, long size, Li
     void validate() throws DeployException {
         if (!name.matches(Content.NAME) || !Sha256.isHash(sha256) || size <= 0 || size > BYTES_MAX) {
             throw new DeployException("the bundle " + name + " has an invalid name, hash or size");
-        } else if (name.matches("org\\.apache\\.felix\\..*|org\\.osgi\\..*")) {
+        } else if (BundleManifest.isOsgiRuntime(name)) {
             throw new DeployException(
                     name
                             + " is part of the OSGi runtime, which cannot be changed while it runs; add it with quoin-distribution");

@@ -10,6 +10,7 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.Trial;
+import dev.quoin.common.manifest.BundleManifest;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -31,7 +32,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.jar.Attributes;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class FrameworkInstallation implements Installation {
     private final JarStore jars;
     private final Configurations configurations;
     private final GateRegistration gate;
-    private final TrialFramework trial;
+    private final ManifestResolver trial;
     private final OperationRunner runner;
     private final RequestTrial requests;
     private final FileHashes hashes = new FileHashes();
@@ -67,7 +67,7 @@ public final class FrameworkInstallation implements Installation {
         this.jars = jars;
         this.configurations = configurations;
         this.gate = gate;
-        trial = new TrialFramework(context);
+        trial = new ManifestResolver(context);
         runner = new OperationRunner(services, jars);
         requests = new RequestTrial(context, services);
     }
@@ -225,20 +225,18 @@ public final class FrameworkInstallation implements Installation {
 
     /** Returns whether a stored jar may be wired to the package of a type. */
     boolean mayUse(Artifact bundle, Class<?> type) throws DeployException {
-        Attributes headers = headers(bundle);
-        return String.valueOf(headers.getValue(Constants.IMPORT_PACKAGE)).contains(type.getPackageName())
-                || headers.getValue(Constants.REQUIRE_BUNDLE) != null
-                || headers.getValue(Constants.DYNAMICIMPORT_PACKAGE) != null;
+        BundleManifest manifest = headers(bundle);
+        return manifest.mayImport(type.getPackageName()) || manifest.requiresBundles();
     }
 
     @Override
     public boolean mayProvide(Artifact bundle) throws DeployException {
-        return jars.has(bundle.sha256()) && CoreService.mayBeProvidedBy(headers(bundle)::getValue);
+        return jars.has(bundle.sha256()) && CoreService.mayBeProvidedBy(headers(bundle)::header);
     }
 
-    private Attributes headers(Artifact bundle) throws DeployException {
+    private BundleManifest headers(Artifact bundle) throws DeployException {
         try {
-            return Artifact.headers(jars.path(bundle.sha256()));
+            return BundleManifest.read(jars.path(bundle.sha256()));
         } catch (IOException e) {
             throw new DeployException("cannot read the jar of " + bundle.label() + ": " + FailureText.of(e), e);
         }

@@ -106,7 +106,7 @@ public final class BundleDependencies {
     /** Returns whether a bundle may provide one of these engines. The empty name stands for an unknown engine. */
     public static boolean mayOfferEngine(Bundle bundle, List<String> engines) {
         if (engines.contains("")) {
-            return String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
+            return InstalledBundles.manifest(bundle).imports()
                     .contains("dev.quoin.api.backend");
         }
         return services(bundle)

@@ -1,6 +1,7 @@
 package dev.quoin.operations.bundles;
 
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.common.manifest.BundleManifest;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -87,8 +88,11 @@ public final class InstalledBundles {
     /** Whether a third party's bundle uses Quoin's API or client, and not only a library that Quoin packages. */
     public static boolean isPlugin(Bundle bundle) {
         return !isOurs(bundle)
-                && String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
-                        .contains(PREFIX);
+                && manifest(bundle).imports().stream().anyMatch(name -> name.startsWith(PREFIX));
+    }
+
+    public static BundleManifest manifest(Bundle bundle) {
+        return new BundleManifest(bundle.getHeaders("")::get);
     }
 
     /** A bundle's symbolic name, or a substitute if it has none. */
@@ -104,6 +108,6 @@ public final class InstalledBundles {
     }
 
     public static boolean isFragment(Bundle bundle) {
-        return bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null;
+        return manifest(bundle).isFragment();
     }
 }

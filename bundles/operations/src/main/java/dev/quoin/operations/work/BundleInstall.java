@@ -2,9 +2,9 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
+import dev.quoin.common.resolve.BundleCheck;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
-import dev.quoin.operations.bundles.MissingRequirements;
 import dev.quoin.os.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
@@ -170,22 +170,10 @@ public final class BundleInstall {
                         "Add it with quoin-distribution.");
             }
         }
-        FrameworkWiring wiring = wiring();
-        // Only the framework can decide. It lists what a singleton provides only once that is resolved.
-        if (wiring.resolveBundles(installed)) {
-            return;
-        }
-        List<String> missing = new ArrayList<>();
-        for (Bundle bundle : installed) {
-            List<String> requirements = MissingRequirements.of(bundle, wiring);
-            if (!requirements.isEmpty()) {
-                missing.add(InstalledBundles.name(bundle) + " cannot be resolved: missing "
-                        + String.join(", ", requirements));
-            }
-        }
-        if (!missing.isEmpty()) {
+        BundleCheck resolved = BundleCheck.resolve(installed, wiring());
+        if (resolved.foundMissing()) {
             throw new OperationException(
-                    String.join("; ", missing), "Pass the bundles that provide what is missing in the same command.");
+                    resolved.describe("; "), "Pass the bundles that provide what is missing in the same command.");
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
@@ -117,7 +116,7 @@ public final class BundleUninstall {
         }
         // Only a serving member shows what it is bound to: a stopped engine may still hold the store.
         boolean serving = readiness.isReady() && !active.isEmpty();
-        boolean mayBeEngine = String.valueOf(target.getHeaders("").get(Constants.IMPORT_PACKAGE))
+        boolean mayBeEngine = InstalledBundles.manifest(target).imports()
                 .contains(BackendFactory.class.getPackageName());
         if (!serving && (mayBeEngine || InstalledBundles.isOurs(target))) {
             throw new OperationException(

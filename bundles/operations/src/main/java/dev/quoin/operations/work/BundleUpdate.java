@@ -2,6 +2,8 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.common.errors.SafeCaller;
+import dev.quoin.common.manifest.BundleManifest;
+import dev.quoin.common.resolve.BundleCheck;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.CoreProviders;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -47,7 +49,7 @@ public final class BundleUpdate {
     /** Refuses the bundles of the OSGi runtime, which cannot be changed while it runs. */
     public void check(Bundle target) throws OperationException {
         String name = InstalledBundles.name(target);
-        if (name.startsWith("org.apache.felix.") || name.startsWith("org.osgi.")) {
+        if (BundleManifest.isOsgiRuntime(name)) {
             throw new OperationException(
                     name + " is part of the OSGi runtime and cannot be changed while it runs",
                     "Replace its jar in the distribution, and restart the member.");
@@ -208,10 +210,14 @@ public final class BundleUpdate {
             context.readiness().expect();
         }
         content(target, jar);
+        String advice = "Build it against the installed versions (quoin bundles --all).";
+        BundleCheck resolved = BundleCheck.resolve(List.of(target), wiring());
+        // A conflict between providers is left to the start, if there is one, because the framework then explains it.
+        if (before.ran ? resolved.foundMissing() : !resolved.passed()) {
+            throw new OperationException(resolved.describe("; "), advice);
+        }
         if (before.ran) {
-            StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
-        } else {
-            resolve(target);
+            StartStop.start(target, advice);
         }
     }
 
@@ -252,14 +258,6 @@ public final class BundleUpdate {
                     "the framework rejects " + (jar == null ? "the distribution's jar" : jar) + ": " + e.getMessage(),
                     "Check that it is a valid OSGi bundle.",
                     e);
-        }
-    }
-
-    private void resolve(Bundle target) throws OperationException {
-        if (!wiring().resolveBundles(List.of(target))) {
-            throw new OperationException(
-                    InstalledBundles.name(target) + " has unresolved imports",
-                    "quoin bundles --all lists what is" + " installed.");
         }
     }
 

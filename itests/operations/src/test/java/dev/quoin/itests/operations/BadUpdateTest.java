@@ -72,7 +72,7 @@ final class BadUpdateTest {
 
     @Test
     void aBundleWithoutItsImportsIsTakenBack() throws IOException {
-        assertTakenBack("v3", unresolvable("v3"), "failed to start", "not.there");
+        assertTakenBack("v3", unresolvable("v3"), "cannot be resolved: missing package not.there");
     }
 
     @Test

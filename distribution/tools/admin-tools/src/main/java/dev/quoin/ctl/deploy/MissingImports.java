@@ -1,25 +1,22 @@
 package dev.quoin.ctl.deploy;
 
-import dev.quoin.deploy.format.Artifact;
+import dev.quoin.common.manifest.BundleManifest;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.jar.Attributes;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the packages that a bundle's classes use, and that it neither imports nor contains. Such a bundle starts, and fails later. */
 public final class MissingImports {
     private static final int CLASS_BYTES_MAX = 16 << 20;
-    public static final String UNREADABLE = "cannot check the imports of ";
+    
     private static final int SHOWN_MAX = 10;
 
     private final UsedPackages used = new UsedPackages();
@@ -27,19 +24,19 @@ public final class MissingImports {
 
     private MissingImports() {}
 
-    /** Returns a warning for each such package. */
-    public static List<String> of(Path jar) {
+    /** Returns a warning for each such package, and throws if the jar or one of its classes cannot be read. */
+    public static List<String> of(Path jar) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(jar))) {
-            Attributes headers = Artifact.headers(jar);
-            if (headers.getValue("Require-Bundle") != null) {
+            BundleManifest manifest = BundleManifest.read(jar);
+            if (manifest.requiresBundles()) {
                 // Only a member knows what the required bundles export.
                 return List.of();
             }
             MissingImports search = new MissingImports();
-            search.read(new ZipInputStream(in), names(headers.getValue("Bundle-ClassPath")));
-            return search.warnings(String.valueOf(jar.getFileName()), headers);
-        } catch (IOException | RuntimeException e) {
-            return List.of(UNREADABLE + jar.getFileName() + ": " + e);
+            search.read(new ZipInputStream(in), manifest.names("Bundle-ClassPath"));
+            return search.warnings(String.valueOf(jar.getFileName()), manifest);
+        } catch (RuntimeException malformedClass) {
+            throw new IOException(malformedClass);
         }
     }
 
@@ -54,13 +51,10 @@ public final class MissingImports {
         }
     }
 
-    private List<String> warnings(String jar, Attributes headers) {
-        List<String> visible = new ArrayList<>(List.of("java.*"));
-        visible.addAll(names(headers.getValue("Import-Package")));
-        visible.addAll(names(headers.getValue("DynamicImport-Package")));
+    private List<String> warnings(String jar, BundleManifest manifest) {
         List<String> all = used.users.entrySet().stream()
                 .filter(use -> !contained.contains(use.getKey())
-                        && visible.stream().noneMatch(pattern -> matches(pattern, use.getKey())))
+                        && !use.getKey().startsWith("java.") && !manifest.mayImport(use.getKey()))
                 .map(use -> jar + " neither imports nor contains the package " + use.getKey() + ", which "
                         + use.getValue() + " uses; add it to Import-Package")
                 .toList();
@@ -69,22 +63,6 @@ public final class MissingImports {
                 : Stream.concat(
                                 all.stream().limit(SHOWN_MAX),
                                 Stream.of(jar + " lacks " + (all.size() - SHOWN_MAX) + " more packages"))
-                        .toList();
-    }
-
-    private static boolean matches(String pattern, String name) {
-        return pattern.endsWith("*")
-                ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-                : name.equals(pattern);
-    }
-
-    /** Returns the names in an OSGi header, without their attributes and directives. */
-    private static List<String> names(@Nullable String header) {
-        return header == null
-                ? List.of()
-                : Stream.of(header.replaceAll("=\\s*\"[^\"]*\"", "=").split("[,;]", -1))
-                        .filter(part -> !part.contains("="))
-                        .map(part -> part.replace("\"", "").strip())
                         .toList();
     }
 }

@@ -61,7 +61,7 @@ final class RolloutRun {
             throws DeployException, IOException, InterruptedException {
         file.jars().values().stream()
                 .sorted()
-                .flatMap(jar -> MissingImports.of(jar).stream())
+                .flatMap(jar -> importWarnings(jar).stream())
                 .forEach(line -> say("Warning: " + line + "."));
         ClusterReport report = client.status(true);
         NextDeployment next = new NextDeployment(report, key);
@@ -98,6 +98,14 @@ final class RolloutRun {
             confirmDrops(inForce, content, terminal);
         }
         roll(report, deployment, file.jars());
+    }
+
+    private static List<String> importWarnings(Path jar) {
+        try {
+            return MissingImports.of(jar);
+        } catch (IOException e) {
+            return List.of("cannot check the imports of " + jar.getFileName() + ": " + e.getMessage());
+        }
     }
 
     private void confirmDrops(Content inForce, Content content, BufferedReader terminal)

@@ -14,6 +14,7 @@ import dev.quoin.shell.commands.AdminException;
 import dev.quoin.shell.commands.Connection;
 import dev.quoin.shell.commands.ProgressView;
 import dev.quoin.shell.commands.QuoinCommand;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -90,13 +91,14 @@ public final class Quoin extends QuoinCommand {
         }
     }
 
-    /** The member itself says what is wrong with a file that is no bundle. */
     @Override
     protected List<String> warnings(Path jar) {
-        return MissingImports.of(jar).stream()
-                .filter(line -> !line.startsWith(MissingImports.UNREADABLE))
-                .map(Commands::printable)
-                .toList();
+        try {
+            return MissingImports.of(jar).stream().map(Commands::printable).toList();
+        } catch (IOException unreadable) {
+            // The member itself says what is wrong with a file that is no bundle.
+            return List.of();
+        }
     }
 
     /** As {@code bin/quoin} has found out: JVMs report it in different ways. */

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.packaging;
 
+import dev.quoin.common.resolve.BundleCheck;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.CacheDirectory;
@@ -11,24 +12,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.launch.Framework;
-import org.osgi.framework.wiring.BundleRequirement;
-import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Resolves the bundles of a distribution in the framework that will run them. No bundle is started. */
-final class BundleCheck {
+final class DistributionCheck {
     private static final long STOP_MILLIS_MAX = 10_000;
-    private static final Pattern PACKAGE = Pattern.compile(
-            "\\(osgi\\.wiring\\.package=([^)]+)\\)(?:\\(version>=([^)]+)\\)(?:\\(!\\(version>=([^)]+)\\))?)?");
+    
 
-    private BundleCheck() {}
+    private DistributionCheck() {}
 
     /** Refuses a bundle that cannot be resolved, and a member without a storage engine or a core service. */
     static void check(Collection<Path> jars) throws Refusal {
@@ -65,53 +59,10 @@ final class BundleCheck {
     }
 
     private static void requireResolved(List<Bundle> bundles, FrameworkWiring wiring) throws Refusal {
-        if (wiring.resolveBundles(bundles)) {
-            return;
+        BundleCheck check = BundleCheck.resolve(bundles, wiring);
+        if (!check.passed()) {
+            throw new Refusal(Form.RAW, check.describe("\n") + (check.foundMissing() ? "\nAdd what is missing with --bundle or --features." : ""));
         }
-        List<String> unresolved = new ArrayList<>();
-        List<String> causes = new ArrayList<>();
-        for (Bundle bundle : bundles) {
-            if (bundle.getState() == Bundle.INSTALLED) {
-                unresolved.add(bundle.getSymbolicName() + " " + bundle.getVersion());
-                List<String> missing = missing(bundle, wiring);
-                if (!missing.isEmpty()) {
-                    causes.add(bundle.getSymbolicName() + " cannot be resolved: missing " + String.join(", ", missing));
-                }
-            }
-        }
-        throw new Refusal(
-                Form.RAW,
-                causes.isEmpty()
-                        ? String.join(", ", unresolved) + " cannot be resolved: two bundles have the same name, or"
-                                + " their packages conflict"
-                        : String.join("\n", causes) + "\nAdd what is missing with --bundle or --features.");
-    }
-
-    private static List<String> missing(Bundle bundle, FrameworkWiring wiring) {
-        return bundle.adapt(BundleRevision.class).getDeclaredRequirements(null).stream()
-                .filter(BundleCheck::isMandatory)
-                .filter(requirement -> wiring.findProviders(requirement).isEmpty())
-                .map(BundleCheck::describe)
-                .toList();
-    }
-
-    private static boolean isMandatory(BundleRequirement requirement) {
-        Map<String, String> directives = requirement.getDirectives();
-        return directives.getOrDefault("resolution", "mandatory").equals("mandatory")
-                && directives.getOrDefault("effective", "resolve").equals("resolve");
-    }
-
-    private static String describe(BundleRequirement requirement) {
-        String filter = requirement.getDirectives().getOrDefault(Constants.FILTER_DIRECTIVE, "");
-        Matcher found = PACKAGE.matcher(filter);
-        if (!found.find()) {
-            return requirement.getNamespace() + " " + filter;
-        }
-        String name = "package " + found.group(1);
-        if (found.group(3) != null) {
-            return name + " [" + found.group(2) + "," + found.group(3) + ")";
-        }
-        return found.group(2) == null ? name : name + " " + found.group(2);
     }
 
     private static void requireServices(List<Bundle> bundles) throws Refusal {

@@ -1,6 +1,7 @@
 package dev.quoin.deploy.local;
 
-import dev.quoin.deploy.format.Artifact;
+import dev.quoin.common.manifest.BundleManifest;
+import dev.quoin.common.resolve.BundleCheck;
 import dev.quoin.deploy.format.DeployException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +31,7 @@ import org.osgi.framework.wiring.FrameworkWiring;
  * Resolves a set of bundles in a second, short-lived framework. It installs only their manifests' wiring headers, so no code of
  * theirs can run, and nothing in the member's framework can be wired to them.
  */
-final class TrialFramework {
+final class ManifestResolver {
     private static final List<String> HEADERS = List.of(
             Constants.BUNDLE_MANIFESTVERSION,
             Constants.BUNDLE_SYMBOLICNAME,
@@ -46,7 +47,7 @@ final class TrialFramework {
 
     private final BundleContext context;
 
-    TrialFramework(BundleContext context) {
+    ManifestResolver(BundleContext context) {
         this.context = context;
     }
 
@@ -80,6 +81,7 @@ final class TrialFramework {
         }
         properties.put(Constants.FRAMEWORK_STORAGE, context.getDataFile("trial").getPath());
         properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
+        // The JVM's URL handlers stay those of the member's framework.
         properties.put("felix.service.urlhandlers", "false");
         properties.put("felix.cache.locking", "false");
         properties.put("felix.resolver.parallelism", "1");
@@ -102,34 +104,31 @@ final class TrialFramework {
                         + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
-        framework.adapt(FrameworkWiring.class).resolveBundles(bundles);
-        for (Bundle bundle : bundles) {
+        BundleCheck all = BundleCheck.resolve(bundles, framework.adapt(FrameworkWiring.class));
+        BundleCheck check = new BundleCheck(all.unresolved().stream()
+                .filter(one -> !excused.contains(one.bundle().getLocation()))
+                .toList());
+        if (check.foundMissing()) {
+            return Optional.of(check.describe("; "));
+        }
+        for (BundleCheck.Unresolved conflicting : check.unresolved()) {
             try {
-                if (bundle.getState() == Bundle.INSTALLED && !excused.contains(bundle.getLocation())) {
-                    // Only a start tells the reason.
-                    bundle.start();
-                }
+                // Only the failure of a start explains a conflict between providers. There is no code that it could run.
+                conflicting.bundle().start();
             } catch (BundleException e) {
-                return Optional.of(withoutRevisions(String.valueOf(e.getMessage())));
+                return Optional.of(String.valueOf(e.getMessage()));
             }
         }
         return Optional.empty();
     }
 
-    /** Removes Felix's repetitions, and the IDs that mean nothing outside the trial. */
-    private static String withoutRevisions(String message) {
-        return message.replaceFirst("(?s) Unresolved requirements:.*", "")
-                .replaceAll(" \\[\\d+]\\(R [\\d.]+\\)", "")
-                .replaceAll("requirement \\[[^]]*]", "requirement");
-    }
-
     private static InputStream manifestOnly(Path jar) throws IOException {
-        Attributes all = Artifact.headers(jar);
+        BundleManifest all = BundleManifest.read(jar);
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         HEADERS.stream()
-                .filter(name -> all.getValue(name) != null)
-                .forEach(name -> manifest.getMainAttributes().putValue(name, all.getValue(name)));
+                .filter(name -> all.header(name) != null)
+                .forEach(name -> manifest.getMainAttributes().putValue(name, all.header(name)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new JarOutputStream(bytes, manifest).close();
         return new ByteArrayInputStream(bytes.toByteArray());
