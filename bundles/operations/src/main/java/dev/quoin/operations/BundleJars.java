@@ -1,6 +1,6 @@
 package dev.quoin.operations;
 
-import dev.quoin.api.calls.CallCounter;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;

@@ -6,6 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.rpc.admin.BundleRequest;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;
+import dev.quoin.rpc.admin.ListClusterProblemsRequest;
+import dev.quoin.rpc.admin.ListClusterProblemsResponse;
+import dev.quoin.rpc.admin.ListFiltersRequest;
+import dev.quoin.rpc.admin.ListFiltersResponse;
+import dev.quoin.rpc.admin.ListProvidersRequest;
+import dev.quoin.rpc.admin.ListProvidersResponse;
+import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
+import dev.quoin.rpc.admin.ListSettingsProblemsResponse;
 import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
@@ -36,6 +44,30 @@ final class GogoCommandsTest {
         @Override
         public void listBundles(ListBundlesRequest request, StreamObserver<ListBundlesResponse> call) {
             call.onNext(ListBundlesResponse.getDefaultInstance());
+            call.onCompleted();
+        }
+
+        @Override
+        public void listSettingsProblems(ListSettingsProblemsRequest request, StreamObserver<ListSettingsProblemsResponse> call) {
+            call.onNext(ListSettingsProblemsResponse.getDefaultInstance());
+            call.onCompleted();
+        }
+
+        @Override
+        public void listFilters(ListFiltersRequest request, StreamObserver<ListFiltersResponse> call) {
+            call.onNext(ListFiltersResponse.getDefaultInstance());
+            call.onCompleted();
+        }
+
+        @Override
+        public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> call) {
+            call.onNext(ListProvidersResponse.getDefaultInstance());
+            call.onCompleted();
+        }
+
+        @Override
+        public void listClusterProblems(ListClusterProblemsRequest request, StreamObserver<ListClusterProblemsResponse> call) {
+            call.onNext(ListClusterProblemsResponse.getDefaultInstance());
             call.onCompleted();
         }
 
