@@ -22,7 +22,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Runs the {@link Agent} if the member has public keys. All that a deployment can update is a dynamic reference. */
+/**
+ * Gives {@link DeployWiring} its services. Whatever a deployment can update is a dynamic reference, so that the update does not
+ * deactivate this component.
+ */
 @Component(
         service = {},
         immediate = true,
@@ -30,7 +33,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DeployComponent {
     private final Services services;
-    private final Agent agent;
+    private final DeployWiring wiring;
 
     @Activate
     public DeployComponent(BundleContext context, @Reference ConfigurationAdmin admin, DeployConfig config) {
@@ -38,7 +41,7 @@ public final class DeployComponent {
         services = new Services(
                 () -> (framework.getState() & (Bundle.STARTING | Bundle.ACTIVE)) == 0,
                 engine -> engineBundles(context, engine));
-        agent = new Agent(context, admin, services, config);
+        wiring = new DeployWiring(context, admin, services, config);
     }
 
     private static List<String> engineBundles(BundleContext context, String engine) {
@@ -55,12 +58,12 @@ public final class DeployComponent {
 
     @Activate
     void start() {
-        agent.start();
+        wiring.start();
     }
 
     @Deactivate
     void stop() throws InterruptedException {
-        agent.stop();
+        wiring.stop();
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)

@@ -82,6 +82,7 @@ public record Deployment(
 
     /** Returns {@code previous}, with the engine that a rollback must restore. */
     public Content before() {
+        // A content without an engine lets each member keep its own, which would be the new one.
         boolean switched = previous.engine().isEmpty()
                 && !content.engine().isEmpty()
                 && !content.engine().equals(previousEngine);
@@ -90,7 +91,6 @@ public record Deployment(
 
     /** Returns the last content that differed from the {@link #goal}, if there was one. */
     public List<Content> lastDifferent(Outcome outcome) {
-
         return outcome == Outcome.FAILED || before().equals(content) ? earlier : List.of(before());
     }
 }

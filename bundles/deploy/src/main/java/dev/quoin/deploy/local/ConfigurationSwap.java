@@ -2,7 +2,7 @@ package dev.quoin.deploy.local;
 
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
-import dev.quoin.deploy.rollout.Installation;
+import dev.quoin.deploy.rollout.BundleAccess;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.SynchronousBundleListener;
@@ -14,11 +14,11 @@ import org.osgi.framework.SynchronousBundleListener;
 final class ConfigurationSwap implements SynchronousBundleListener {
     private final Configurations configurations;
     private final String bundle;
-    private final Installation.Swap swap;
+    private final BundleAccess.Swap swap;
     private volatile boolean replaced;
     private volatile @Nullable DeployException failure;
 
-    ConfigurationSwap(Configurations configurations, String bundle, Installation.Swap swap) {
+    ConfigurationSwap(Configurations configurations, String bundle, BundleAccess.Swap swap) {
         this.configurations = configurations;
         this.bundle = bundle;
         this.swap = swap;

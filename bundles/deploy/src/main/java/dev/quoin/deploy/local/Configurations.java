@@ -6,6 +6,7 @@ import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
+import dev.quoin.deploy.rollout.ConfigurationAccess;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.Text;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>If a plugin's exception quotes a secret of four or more characters, one of its lines, or the password of a URL in
  * it, the log and the commands show three asterisks instead.
  */
-public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) {
+public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) implements ConfigurationAccess {
     /** The private property that marks a deployed configuration. */
     private static final String MARK = ".quoin.deploy";
     /** The prefix of the PID under which a local configuration waits while a deployed one takes its place. */
@@ -56,7 +58,8 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
         for (String pid : content.configurations().keySet()) {
             Map<String, Object> wanted = resolve(content, pid);
             Map<String, Object> present = withholds(content, pid) ? readWithheld(pid) : read(pid);
-            // A host adds properties of its own, so the mark lists ours.
+            // A host adds properties of its own, so only ours are compared. The mark lists their names, and so
+            // differs if one was removed.
             if (!wanted.entrySet().stream()
                     .allMatch(entry -> Objects.deepEquals(entry.getValue(), present.get(entry.getKey())))) {
                 pids.add(pid);
@@ -74,8 +77,13 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
                 .toList();
     }
 
-    /** Writes those of the PIDs that the content has, and removes the others. */
-    void write(Content content, List<String> pids) throws DeployException {
+    @Override
+    public List<String> outdated(Content content) throws DeployException {
+        return Stream.concat(differing(content).stream(), obsolete(content).stream()).toList();
+    }
+
+    @Override
+    public void write(Content content, List<String> pids) throws DeployException {
         try {
             for (String pid : pids) {
                 if (content.configurations().containsKey(pid)) {
@@ -86,8 +94,8 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             }
             if (!pids.isEmpty()) {
                 awaitDelivery();
-                // The bundle config may have written a key's value at the same moment, and has now withdrawn its
-                // targeted PIDs.
+                // The bundle config may have overwritten one of these with a key's value, just before it learned
+                // of the deployed one. By now it has given up that PID and its targeted PIDs, so a second write stays.
                 for (String pid : pids) {
                     if (content.configurations().containsKey(pid) && !read(pid).containsKey(MARK)) {
                         write(content, pid);
@@ -165,7 +173,7 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             services.await(delivered, services.stepTimeout);
         } catch (IOException e) {
             String hanging =
-                    services.guards().map(ManagedBundles::interruptPlugins).orElse("");
+                    services.currentBundles().map(ManagedBundles::interruptPlugins).orElse("");
             throw hanging.isEmpty() ? e : new IOException(hanging, e);
         } finally {
             registration.unregister();

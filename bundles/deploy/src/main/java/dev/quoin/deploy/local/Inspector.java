@@ -4,6 +4,7 @@ import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.common.manifest.BundleManifest;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Compares the member with a deployment, and changes nothing. Thread-safe. */
 public record Inspector(
-        Services services, FrameworkInstallation installation, Configurations configurations, StateStore store) {
+        Services services, FrameworkBundles bundles, Configurations configurations, StateStore store) {
     
 
     private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
@@ -37,7 +38,7 @@ public record Inspector(
                 throw new DeployException("the bundle operations is not running;"
                         + " 'quoin bundles' on the member shows its state");
             }
-            Inventory inventory = installation.inventory(managed);
+            Inventory inventory = bundles.inventory(managed);
             Map<String, String> originals = new TreeMap<>();
             List<String> notes = new ArrayList<>(notApplied(inventory, running));
             inventory.bundles().forEach((name, bundle) -> {
@@ -55,7 +56,7 @@ public record Inspector(
                     originals,
                     state.intent().open() ? List.of() : differences(inventory, running),
                     notes,
-                    services.guards().map(ManagedBundles::failures).orElse(List.of()));
+                    managed.failures());
         } catch (DeployException e) {
             return new Inspection("", Map.of(), List.of(e.reason()), List.of(), List.of());
         }
@@ -74,6 +75,7 @@ public record Inspector(
     private List<String> differences(Inventory inventory, Content running) {
         List<String> found = new ArrayList<>();
         for (Change change : new ChangePlanner(running, List.of()).outstanding(inventory)) {
+            // A member that is starting has no engine yet, which is no difference.
             if (change.kind() != Change.Kind.SWITCH || !inventory.engine().isEmpty()) {
                 found.add("the member was changed locally; applying the deployment again would " + change.describe());
             }
@@ -109,31 +111,16 @@ public record Inspector(
 
     /** Returns what the member would do to reach a content, and throws if it is clear that this would fail. The jars must be stored. */
     public List<String> check(Content content) throws DeployException {
-        if (!installation.stuck().isEmpty()) {
-            throw new DeployException(installation.stuck());
+        String stuck = bundles.stuck();
+        if (!stuck.isEmpty()) {
+            throw new DeployException(stuck);
         }
-        ManagedBundles managed = installation.present();
-        Inventory inventory = installation.inventory(managed);
-        Operations operations = managed.operations();
-        List<Change> changes = new ChangePlanner(content, store.get().managed()).plan(inventory, installation);
+        ManagedBundles managed = services.awaitBundles();
+        Inventory inventory = bundles.inventory(managed);
+        List<Change> changes = new ChangePlanner(content, store.get().managed()).plan(inventory, bundles);
         List<String> lines = new ArrayList<>();
         configurations.differing(content).forEach(pid -> lines.add("configure " + pid));
-
-        boolean mayBringEngine = false;
-        for (Artifact bundle : inventory.applicable(content)) {
-            
-            mayBringEngine |= !bundle.name().matches("dev\\.quoin\\.(?!backend\\.).*")
-                    && installation.mayUse(bundle, InstalledBackend.class);
-        }
-        List<String> engines =
-                operations.backends().stream().map(InstalledBackend::name).toList();
-        if (!content.engine().isEmpty() && !engines.contains(content.engine()) && !mayBringEngine) {
-            throw new DeployException("there is no storage engine " + content.engine() + "; the member has "
-                    + String.join(", ", engines) + "; choose one of these, or "
-                    + (inventory.hosted()
-                            ? "install the engine in the host"
-                            : "list the engine's jar under 'bundles'"));
-        }
+        requireEngine(content, inventory, managed.operations());
         Inventory end = inventory;
         for (Change change : changes) {
             requireEngineStays(change, end.engine());
@@ -141,15 +128,49 @@ public record Inspector(
             end = end.after(change);
         }
         configurations.obsolete(content).forEach(pid -> lines.add("remove the configuration " + pid));
+        lines.addAll(filterChanges(content, end, managed.operations()));
+        lines.addAll(notApplied(inventory, content));
+        return lines;
+    }
 
-        Set<String> present = inventory.hosted()
+    /** Throws if the content names an engine that the member lacks, and that none of the content's bundles may bring. */
+    private void requireEngine(Content content, Inventory inventory, Operations operations) throws DeployException {
+        List<String> engines =
+                operations.backends().stream().map(InstalledBackend::name).toList();
+        if (content.engine().isEmpty() || engines.contains(content.engine())) {
+            return;
+        }
+        for (Artifact bundle : inventory.applicable(content)) {
+            if (mayBeEngine(bundle)) {
+                return;
+            }
+        }
+        throw new DeployException("there is no storage engine " + content.engine() + "; the member has "
+                + String.join(", ", engines) + "; choose one of these, or "
+                + (inventory.hosted() ? "install the engine in the host" : "list the engine's jar under 'bundles'"));
+    }
+
+    /** An engine tells its name only when it runs, so any bundle that can see the engines' interface may be the wanted one. */
+    private boolean mayBeEngine(Artifact bundle) throws DeployException {
+        if (bundle.name().startsWith("dev.quoin.") && !bundle.name().startsWith("dev.quoin.backend.")) {
+            // Quoin's other bundles import that package in order to use an engine.
+            return false;
+        }
+        BundleManifest manifest = bundles.manifest(bundle);
+        return manifest.mayImport(InstalledBackend.class.getPackageName()) || manifest.requiresBundles();
+    }
+
+    /** Describes how the required filters change, and throws if the bundle of one will not be installed in the end. */
+    private List<String> filterChanges(Content content, Inventory end, Operations operations) throws DeployException {
+        Set<String> present = end.hosted()
                 ? operations.bundles(true).stream().map(BundleState::name).collect(Collectors.toSet())
                 : end.bundles().keySet();
         List<String> before = store.get().running().requiredFilters();
+        List<String> lines = new ArrayList<>();
         for (String name : content.requiredFilters()) {
             if (!present.contains(name) && !present.contains("dev.quoin." + name)) {
                 throw new DeployException("the required filter " + name + " is not among the member's bundles; "
-                        + (inventory.hosted() ? "install it in the host" : "list its jar under 'bundles'")
+                        + (end.hosted() ? "install it in the host" : "list its jar under 'bundles'")
                         + ", and require it by its Bundle-SymbolicName");
             } else if (!before.contains(name)) {
                 lines.add("require the filter " + name);
@@ -158,7 +179,6 @@ public record Inspector(
         before.stream()
                 .filter(name -> !content.requiredFilters().contains(name))
                 .forEach(name -> lines.add("no longer require the filter " + name));
-        lines.addAll(notApplied(inventory, content));
         return lines;
     }
 }

@@ -56,7 +56,7 @@ final class ManifestResolver {
      *
      * @param excused the bundles that need not resolve
      */
-    synchronized Optional<String> problem(Map<String, Path> jars, Set<String> excused) throws DeployException {
+    synchronized Optional<String> whyUnresolved(Map<String, Path> jars, Set<String> excused) throws DeployException {
         Framework framework = create();
         try {
             try {

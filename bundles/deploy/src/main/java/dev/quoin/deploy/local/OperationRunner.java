@@ -9,70 +9,29 @@ import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.plan.Change;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Runs one change as an operation of the bundle {@code operations}, whose deadlines see to it that each operation ends. */
 record OperationRunner(Services services, JarStore jars) {
     private static final long CANCEL_POLL_MILLIS = 500;
-    /** The launcher's refresh of the bundle {@code operations} takes less than this. */
-    private static final Duration ABSENCE_MAX = Duration.ofMinutes(2);
+    
 
     /** Starts an operation. */
     interface Start {
         Operation on(ManagedBundles managed) throws OperationException, DeployException;
     }
 
-    /** Waits until the bundle {@code operations} runs. */
-    ManagedBundles present() throws DeployException {
-        long since = System.nanoTime();
-        while (true) {
-            services.requireRunning();
-            ManagedBundles present = services.bundles.get();
-            if (present != null) {
-                return present;
-            } else if (System.nanoTime() - since > ABSENCE_MAX.toNanos()) {
-                throw new DeployException("the bundle operations is not running; restart the member");
-            }
-            services.pause();
-        }
-    }
-
-    /** Waits until no operation is in progress, and throws if none can begin. */
-    ManagedBundles idle() throws DeployException {
-        while (true) {
-            ManagedBundles present = present();
-            boolean busy = isBusy(present.operations());
-            String stuck = services.guards().map(ManagedBundles::stuck).orElse("");
-            if (!stuck.isEmpty()) {
-                throw new DeployException(stuck);
-            } else if (!busy) {
-                return present;
-            }
-            services.pause();
-        }
-    }
-
-    static boolean isBusy(Operations operations) {
-        return operations
-                .latest()
-                .filter(operation -> !operation.step().isLast())
-                .isPresent();
-    }
-
     /** Runs an operation to its end, or until the bundle {@code operations} restarts. */
-    void run(Change change, Start start, BooleanSupplier abandoned, Consumer<String> progress) throws DeployException {
-        ManagedBundles managed = idle();
-
+    void run(Change change, Start start, Consumer<String> progress) throws DeployException {
+        ManagedBundles managed = services.awaitIdleBundles();
         try {
             Operation operation = start.on(managed.withStepTimeout(services.stepTimeout));
             while (!operation.step().isLast() && managed.equals(services.bundles.get())) {
                 report(operation.step(), progress);
-                if (abandoned.getAsBoolean()) {
+                if (services.abandoned.getAsBoolean()) {
                     operation.cancel();
                     services.pause(CANCEL_POLL_MILLIS);
                 }
@@ -81,21 +40,26 @@ record OperationRunner(Services services, JarStore jars) {
             requireSuccess(change, operation.step());
         } catch (OperationException e) {
             // If a local command came first, the change is planned again after it.
-            if (!isBusy(managed.operations())) {
+            if (!Services.isBusy(managed)) {
                 throw new DeployException("cannot " + change.describe() + ": " + e.reason(), e);
             }
         }
     }
 
-    /** The minutes show the command that a step without a percentage is alive, as it is while it meets its deadline. */
+    /** The command gives up when it sees no change, so a long step without a percentage reports its minutes. */
     private static void report(Step step, Consumer<String> progress) {
         Step.Amount amount = step.amount();
         long minutes = TimeUnit.MILLISECONDS.toMinutes(step.elapsedMillis());
         if (!step.text().isEmpty()) {
             progress.accept(step.text()
-                    + (amount.keysTotal() == 0 ? "" : ", " + 5 * (20 * amount.keys() / amount.keysTotal()) + " %")
+                    + (amount.keysTotal() == 0 ? "" : ", " + percent(amount) + " %")
                     + (minutes == 0 ? "" : ", after " + minutes + " min"));
         }
+    }
+
+    /** Rounds down to a multiple of five, because the command prints a line for each new text. */
+    private static long percent(Step.Amount amount) {
+        return 5 * (20 * amount.keys() / amount.keysTotal());
     }
 
     static void requireSuccess(Change change, Step step) throws DeployException {

@@ -3,6 +3,8 @@ package dev.quoin.deploy.local;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.trial.CallCounter;
+import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.TrialSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,14 +31,20 @@ public final class Services {
     /** The deadline of the steps of the latest change. */
     volatile Duration stepTimeout = Duration.ofMillis(TrialSettings.DEFAULT.stepMillis());
 
+    /** Tells whether the latest change is no longer wanted, so that its step should end early. */
+    volatile BooleanSupplier abandoned = () -> false;
+
     /** Gives the symbolic names of the bundles that provide the storage engine of a name. */
     final Function<String, List<String>> engineBundles;
 
     private static final long POLL_MILLIS = 20;
+    /** The launcher's refresh of the bundle {@code operations} takes less than this. */
+    private static final Duration ABSENCE_MAX = Duration.ofMinutes(2);
+
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final BooleanSupplier frameworkStops;
 
-    /** For use outside a framework, where no bundle provides an engine. */
+    /** Creates the services for use outside a framework, where no bundle provides an engine. */
     public Services(BooleanSupplier frameworkStops) {
         this(frameworkStops, engine -> List.of());
     }
@@ -54,8 +62,56 @@ public final class Services {
         return present;
     }
 
-    /** Returns the guards of the bundle {@code operations}, while that runs. */
-    Optional<ManagedBundles> guards() {
+    /** Waits until the bundle {@code operations} runs, but not for its operation, which a rollback may have to end. */
+    ManagedBundles awaitBundles() throws DeployException {
+        long since = System.nanoTime();
+        while (true) {
+            requireRunning();
+            ManagedBundles present = bundles.get();
+            if (present != null) {
+                return present;
+            } else if (System.nanoTime() - since > ABSENCE_MAX.toNanos()) {
+                throw new DeployException("the bundle operations is not running; restart the member");
+            }
+            pause();
+        }
+    }
+
+    /** Waits until no operation is in progress, and throws if none can begin. */
+    ManagedBundles awaitIdleBundles() throws DeployException {
+        while (true) {
+            ManagedBundles present = awaitBundles();
+            // This order matters: an operation that hangs is marked as stuck before it ends.
+            boolean busy = isBusy(present);
+            String stuck = stuck();
+            if (!stuck.isEmpty()) {
+                throw new DeployException(stuck);
+            } else if (!busy) {
+                return present;
+            }
+            pause();
+        }
+    }
+
+    static boolean isBusy(ManagedBundles managed) {
+        return managed.operations()
+                .latest()
+                .filter(operation -> !operation.step().isLast())
+                .isPresent();
+    }
+
+    /** Returns why nothing can be changed until the process restarts, or the empty string. */
+    String stuck() {
+        return currentBundles().map(ManagedBundles::stuck).orElse("");
+    }
+
+    /** Returns the counters of all running plugins. There are none while the bundle {@code operations} restarts. */
+    List<CallCounter> counters() {
+        return currentBundles().map(ManagedBundles::counters).orElse(List.of());
+    }
+
+    /** Returns the service of the bundle {@code operations} if that runs, without waiting for it. */
+    Optional<ManagedBundles> currentBundles() {
         return Optional.ofNullable(bundles.get());
     }
 

@@ -20,7 +20,7 @@ public record ChangePlanner(Content target, Collection<String> managed) {
     /** Tests whether a set of bundles can be wired. */
     public interface Resolver {
         /** Returns why the bundles do not resolve, or nothing if they do. */
-        Optional<String> problem(Inventory inventory) throws DeployException;
+        Optional<String> whyUnresolved(Inventory inventory) throws DeployException;
     }
 
     /** Returns the outstanding changes, without regard to the dependencies between bundles. */
@@ -66,18 +66,19 @@ public record ChangePlanner(Content target, Collection<String> managed) {
     /** Chooses among some of the outstanding changes. */
     public static Optional<Change> next(List<Change> changes, Inventory inventory, Resolver resolver)
             throws DeployException {
+        // With one change there is no order to choose, and a start or a switch alters no wiring.
         if (changes.size() <= 1
                 || changes.get(0).kind() == Kind.START
                 || changes.get(0).kind() == Kind.SWITCH) {
             return changes.stream().findFirst();
         }
         for (Change change : candidates(changes, inventory)) {
-            if (resolver.problem(inventory.after(change)).isEmpty()) {
+            if (resolver.whyUnresolved(inventory.after(change)).isEmpty()) {
                 return Optional.of(change);
             }
         }
         throw new DeployException("the bundles cannot be changed one after the other: "
-                + resolver.problem(inventory.after(changes.get(0))).orElse(""));
+                + resolver.whyUnresolved(inventory.after(changes.get(0))).orElse(""));
     }
 
     /** Returns all changes in their order, and throws unless the result resolves. */
@@ -86,7 +87,7 @@ public record ChangePlanner(Content target, Collection<String> managed) {
         for (Change change : outstanding(inventory)) {
             end = end.after(change);
         }
-        Optional<String> problem = end.bundles().equals(inventory.bundles()) ? Optional.empty() : resolver.problem(end);
+        Optional<String> problem = end.bundles().equals(inventory.bundles()) ? Optional.empty() : resolver.whyUnresolved(end);
         if (problem.isPresent()) {
             throw new DeployException(problem.orElseThrow());
         }

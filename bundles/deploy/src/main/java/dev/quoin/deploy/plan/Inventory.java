@@ -48,6 +48,11 @@ public record Inventory(boolean hosted, Map<String, Installed> bundles, String e
         return installed != null && installed.isAdded();
     }
 
+    public boolean isActive(String name) {
+        Installed installed = bundles.get(name);
+        return installed != null && installed.active();
+    }
+
     /** Returns the inventory that a successful change leaves. */
     public Inventory after(Change change) {
         Map<String, Installed> next = new TreeMap<>(bundles);

@@ -21,7 +21,9 @@ import java.util.stream.Stream;
  *
  * @param others the other members, which were asked after {@code rollout} was read
  * @param leader the ID of the Raft leader
- * @param expected the IDs in {@link Deployment#members}
+ * @param expected the IDs of the members that have checked the document, from {@link Deployment#members}
+ * @param rollout the value of the key on which the members take turns
+ * @param turns which members fell silent in their turn
  */
 public record RolloutPlanner(
         Peer self, List<Peer> others, String leader, List<String> expected, Rollout rollout, TurnWatch.Findings turns) {
@@ -106,6 +108,7 @@ public record RolloutPlanner(
         return voters().filter(Peer::isUp).count() >= quorum();
     }
 
+    /** Returns why this member, which has a change to make, may not take the turn now. */
     private Optional<String> obstacle() {
         for (Peer other : others) {
             if (rollout.turn().equals(other.id()) && hasWork(other)) {
@@ -139,7 +142,10 @@ public record RolloutPlanner(
                 || (isAwaited(other) && !isUrgent(self));
     }
 
-    /** A member that has begun comes first, and the leader last. */
+    /**
+     * Orders the members that have a change to make. Those that have begun or serve no clients come first. Then come the learners,
+     * whose failure costs no vote, and last the leader, whose restart costs an election.
+     */
     private Comparator<Peer> order() {
         return Comparator.comparing((Peer member) -> !isChanging(member))
                 .thenComparing(member -> !(isChanging(member) && rollout.turn().equals(member.id())))
@@ -149,7 +155,7 @@ public record RolloutPlanner(
                 .thenComparing(Peer::id);
     }
 
-    /** With one or two voters the others can never be a quorum, so it must do that all of them are up. */
+    /** With one or two voters the others can never be a quorum, so it is enough that all of them are up. */
     private boolean othersAreHealthy() {
         long up = others.stream()
                 .filter(other ->
@@ -158,6 +164,7 @@ public record RolloutPlanner(
         return up >= Math.min(quorum(), voters().count() - 1);
     }
 
+    /** Returns whether a member has yet to change, and is able to. Nobody waits for one that refuses the document or is blocked. */
     private boolean hasWork(Peer member) {
         Progress own = self.progress();
         Progress theirs = member.progress();
@@ -169,6 +176,7 @@ public record RolloutPlanner(
                 && !member.hasReached(own.digest(), own.outcome());
     }
 
+    /** A member that has checked the document and has only just stopped answering may be restarting for its change. */
     private boolean isAwaited(Peer member) {
         return member.contact() == Contact.SUSPECT && expected.contains(member.id());
     }

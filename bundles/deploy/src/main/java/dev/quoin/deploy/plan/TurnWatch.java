@@ -23,6 +23,7 @@ public final class TurnWatch {
         public static final Findings NONE = new Findings(false, Set.of(), "");
     }
 
+    /** The last answer of each member, since the document or its outcome last changed. */
     private final Map<String, Peer> heard = new HashMap<>();
     private final Map<String, Long> silentSince = new HashMap<>();
     private String digest = "";
@@ -60,6 +61,7 @@ public final class TurnWatch {
                 }
             }
         }
+        // Silence cannot fail a return, because there is nothing further to go back to.
         boolean returning = deployment.isReturn(own.outcome());
         
         return new Findings(
@@ -68,7 +70,10 @@ public final class TurnWatch {
                 own.outcome() == Outcome.ROLLING && !returning ? failure : "");
     }
 
-    /** A learner's turn is the first, and is not in the key. After a failure the key may still name the member that caused it. */
+    /**
+     * Returns whether a member that does not answer was running new code when it fell silent. A learner changes first, and cannot
+     * write that to the key. After a failure the key may still name the member that caused it.
+     */
     private boolean hadTurn(String id, Rollout rollout) {
         boolean named = rollout.digest().equals(digest) && rollout.turn().equals(id);
         Peer last = heard.get(id);
@@ -77,9 +82,11 @@ public final class TurnWatch {
         }
         Progress theirs = last.progress();
         boolean informed = theirs.digest().equals(digest) && failed == (theirs.outcome() == Outcome.FAILED);
-        return (informed && theirs.phase() != Progress.Phase.PENDING)
-                ? theirs.phase() == Progress.Phase.CHANGING || theirs.stuck() || theirs.onTrial()
-                : named || (last.learner() && !failed);
+        if (informed && theirs.phase() != Progress.Phase.PENDING) {
+            return theirs.phase() == Progress.Phase.CHANGING || theirs.stuck() || theirs.onTrial();
+        }
+        // It had not begun when it last answered, so only the key or its being a learner tells that it was next.
+        return named || (last.learner() && !failed);
     }
 
     private String moment(String id) {

@@ -3,6 +3,7 @@ package dev.quoin.deploy.remote;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.DeployException;
@@ -94,8 +95,11 @@ public record MemberCluster(Services services, PeerClient peers, JarStore jars, 
         return services.await(answer, LIMIT).getSucceeded();
     }
 
+    /** etcd's protocol gives this error the code of "too many requests", and identifies it only by its fixed description. */
     static boolean isOutOfSpace(IOException failure) {
-        return String.valueOf(failure.getMessage()).startsWith(EtcdError.NO_SPACE.text());
+        return failure.getCause() instanceof MemberException refusal
+                && refusal.code() == EtcdError.NO_SPACE.code()
+                && refusal.text().startsWith(EtcdError.NO_SPACE.text());
     }
 
     @Override

@@ -83,22 +83,32 @@ public final class PeerClient {
             String id = id(member);
             PeerResponse answer = answers.get(id);
             Heartbeat heartbeat = parse(answer, Heartbeat.class).orElse(new Heartbeat(false, Progress.NONE));
-            boolean unknownPath = answer != null && answer.status() == 404;
-            Contact contact = unknownPath ? Contact.UNMANAGED : Contact.FOLLOWS;
-            // A member that is updating the bundle deploy does not know the path either.
-            if (heartbeat.healthy()
-                    || heartbeat.progress().phase() == Progress.Phase.CHANGING
-                    || (unknownPath && !expected.contains(id))) {
-                failingSince.remove(id);
-            } else if (System.nanoTime() - failingSince.computeIfAbsent(id, key -> System.nanoTime())
-                    < PATIENCE.toNanos()) {
-                contact = Contact.SUSPECT;
-            } else if (!unknownPath) {
-                contact = Contact.DOWN;
-            }
+            boolean lacksPages = answer != null && answer.status() == 404;
+            Contact contact = contact(id, heartbeat, lacksPages, expected.contains(id));
             peers.add(new Peer(id, name(member), member.getIsLearner(), contact, heartbeat.progress()));
         }
         return peers;
+    }
+
+    /**
+     * Judges a member by its answer, and by how long it has given no good one.
+     *
+     * @param lacksPages whether it runs, but does not know the pages of this bundle
+     * @param expected whether it is known to follow deployments
+     */
+    private Contact contact(String id, Heartbeat heartbeat, boolean lacksPages, boolean expected) {
+        // A member that is changing may have no leader, because the change restarts it.
+        boolean follows = heartbeat.healthy() || heartbeat.progress().phase() == Progress.Phase.CHANGING;
+        // An expected member that lacks the pages may just be updating the bundle deploy.
+        if (follows || (lacksPages && !expected)) {
+            failingSince.remove(id);
+            return follows ? Contact.FOLLOWS : Contact.UNMANAGED;
+        }
+        long since = failingSince.computeIfAbsent(id, key -> System.nanoTime());
+        if (System.nanoTime() - since < PATIENCE.toNanos()) {
+            return Contact.SUSPECT;
+        }
+        return lacksPages ? Contact.UNMANAGED : Contact.DOWN;
     }
 
     /** Asks those of the other members that have these IDs, and returns the valid answers by ID. */

@@ -1,6 +1,5 @@
 package dev.quoin.deploy.rollout;
 
-import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Deployment;
@@ -31,34 +30,10 @@ import org.slf4j.LoggerFactory;
 public final class Documents {
     private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
 
-    /** The time that other members get to accept a value of the key that this one does not. */
-    private static final long RESTORE_MILLIS = 2_000;
-
-    private static final int NAMES_SHOWN_MAX = 8;
+    
 
     /** A document with its outcome. */
     public record Known(SignedDeployment signed, Outcome outcome, String failure) {}
-
-    /** @param refusal why its signature is not verified, or the empty string */
-    private record Inherited(Known known, Deployment deployment, String refusal) {
-        String advice() {
-            Content lacked = deployment.goal(known.outcome());
-            if (!refusal.isEmpty()) {
-                return "it was restored with a deployment that has the bundles "
-                        + lacked.bundleNames().stream().limit(NAMES_SHOWN_MAX).toList() + " and requires the filters "
-                        + lacked.requiredFilters().stream()
-                                .limit(NAMES_SHOWN_MAX)
-                                .toList()
-                        + "; run 'quoin deploy apply' with the present key, or add the earlier public key to the"
-                        + " member's; " + refusal;
-            }
-            return lacked.equals(Content.EMPTY)
-                    ? ""
-                    : "it was restored from the cluster " + deployment.cluster() + ", and lacks its deployment "
-                            + deployment.serial() + " with the bundles "
-                            + lacked.bundles().stream().map(Artifact::label).toList() + "; run 'quoin deploy apply'";
-        }
-    }
 
     private final StateStore store;
     private final ClusterAccess cluster;
@@ -71,17 +46,14 @@ public final class Documents {
     /** Why the member's own copy is not to be trusted, or the empty string. The member then keeps what it runs, and changes nothing. */
     private volatile String unverified = "";
 
-    /** The revision of the key when it was last seen to be wrong, and the time since which it has had that revision. */
-    private long wrongRevision = -1;
-
-    private long wrongSince;
-    /** The value of the key, if {@link #wasPublishedHere} denies it. */
+    
+    /** The value of the key if it was copied from another cluster of this name, or the empty string. */
     private volatile String copied = "";
 
     private volatile String refused = "";
     private volatile String obstacle = "";
     /** The document that came with the snapshot, if it is for a cluster of another name or cannot be verified. It is never run. */
-    private volatile @Nullable Inherited inherited;
+    private volatile @Nullable RestoredDocument restored;
 
     public Documents(StateStore store, ClusterAccess cluster, Trust trust) throws DeployException {
         this.store = store;
@@ -98,6 +70,7 @@ public final class Documents {
         }
     }
 
+    /** Checks the signature of the stored document, and corrects the stored content if that was edited. */
     private void verifyOwnCopy() throws IOException {
         LocalState state = store.get();
         try {
@@ -122,26 +95,11 @@ public final class Documents {
 
     /** Returns whether the signature of a document from {@link #latest} has been verified. */
     public boolean isVerified(SignedDeployment signed) {
-        Inherited old = inherited;
+        RestoredDocument old = restored;
         if (old != null && old.known().signed().equals(signed)) {
             return old.refusal().isEmpty();
         }
         return unverified.isEmpty() || !signed.digest().equals(digest);
-    }
-
-    /** Returns whether the key lacks the member's verified document, and no other member has a newer one. */
-    boolean needsRestoring(View view, List<Peer> others, long millis) {
-        if (isStored(view)
-                || !unverified.isEmpty()
-                || !current.cluster().equals(view.cluster())
-                || others.stream().anyMatch(peer -> peer.progress().serial() > current.serial())) {
-            wrongRevision = -1;
-            return false;
-        } else if (wrongRevision != view.documentRevision()) {
-            wrongSince = millis;
-            wrongRevision = view.documentRevision();
-        }
-        return view.document().isEmpty() || millis - wrongSince >= RESTORE_MILLIS;
     }
 
     /** Returns whether the cluster has a newer document than a member that is changing, or knows that its rollout has failed. */
@@ -155,11 +113,6 @@ public final class Documents {
         return others.stream()
                 .map(Peer::progress)
                 .anyMatch(theirs -> theirs.digest().equals(own.digest()) && theirs.outcome() == Outcome.FAILED);
-    }
-
-    /** Returns whether the key is about to be restored. */
-    boolean awaitsRestoring() {
-        return wrongRevision >= 0;
     }
 
     String digest() {
@@ -177,7 +130,7 @@ public final class Documents {
         if (refusal(view, serial).isEmpty()) {
             return new Known(SignedDeployment.parse(view.document()), Outcome.ROLLING, "");
         }
-        Inherited old = inherited;
+        RestoredDocument old = restored;
         return serial == 0 && old != null ? old.known() : new Known(state.signed(), state.outcome(), state.failure());
     }
 
@@ -271,40 +224,52 @@ public final class Documents {
         }
     }
 
+    /** Accepts the document in the key, if it is verified, is newer, and was either published here or restored from a snapshot. */
     private void readKey(View view, List<Peer> others) throws DeployException, IOException {
         SignedDeployment signed = SignedDeployment.parse(view.document());
         Deployment found = signed.read();
-        // A document that is there before any member has joined came with a snapshot.
-        Inherited before = inherited;
-        boolean restored = isNewCluster(others)
-                && (before == null || before.known().signed().equals(signed));
-        // But a new member whose peers do not answer may have been added during the rollout.
-        boolean added = !found.members().contains(view.id())
-                && others.stream()
-                        .anyMatch(peer -> !peer.follows() && found.members().contains(peer.id()));
-        boolean failed = view.rollout().digest().equals(signed.digest())
-                && view.rollout().outcome() == Outcome.FAILED;
-        Outcome recorded = failed ? Outcome.FAILED : Outcome.COMPLETE;
-        boolean inherits = restored && found.purpose() != Deployment.Purpose.CHECK;
+        boolean fromSnapshot = cameWithSnapshot(signed, others);
+        Known inSnapshot = new Known(signed, outcomeInKey(signed, view), "");
+        boolean wasInForce = fromSnapshot && found.purpose() != Deployment.Purpose.CHECK;
         try {
             trust.verify(signed);
         } catch (DeployException e) {
-            if (inherits && found.goal(recorded).hasPlugins() && !servesWithoutDeployments(others)) {
-                inherited = new Inherited(new Known(signed, recorded, ""), found, e.reason());
+            if (wasInForce && found.goal(inSnapshot.outcome()).hasPlugins() && !servesWithoutDeployments(others)) {
+                restored = new RestoredDocument(inSnapshot, found, e.reason());
             }
             throw e;
         }
-        if (inherits) {
-            inherited = found.cluster().equals(view.cluster())
-                    ? null
-                    : new Inherited(new Known(signed, recorded, ""), found, "");
+        if (wasInForce) {
+            restored = found.cluster().equals(view.cluster()) ? null : new RestoredDocument(inSnapshot, found, "");
         }
-        copied = isNewCluster(others) || !unverified.isEmpty() || wasPublishedHere(found, view, others)
-                ? ""
-                : view.document();
-        if (copied.isEmpty()) {
-            accept(signed, view, restored && !added ? recorded : Outcome.ROLLING);
+        // A member that is new, or distrusts its own copy, has nothing to compare the document with.
+        boolean belongsHere = isNewCluster(others) || !unverified.isEmpty() || wasPublishedHere(found, view, others);
+        copied = belongsHere ? "" : view.document();
+        if (belongsHere) {
+            // The key's outcome is not signed, so it counts only where no member can know the outcome.
+            boolean takesOutcome = fromSnapshot && !mayHaveJoinedDuringRollout(found, view, others);
+            accept(signed, view, takesOutcome ? inSnapshot.outcome() : Outcome.ROLLING);
         }
+    }
+
+    /** The first document that is there before any member has joined came with a snapshot. A second one is a new deployment. */
+    private boolean cameWithSnapshot(SignedDeployment signed, List<Peer> others) {
+        RestoredDocument first = restored;
+        return isNewCluster(others) && (first == null || first.known().signed().equals(signed));
+    }
+
+    /** A new member whose peers do not answer sees the same as a restored one, but the document names those peers. */
+    private static boolean mayHaveJoinedDuringRollout(Deployment found, View view, List<Peer> others) {
+        return !found.members().contains(view.id())
+                && others.stream()
+                        .anyMatch(peer -> !peer.follows() && found.members().contains(peer.id()));
+    }
+
+    /** A restored cluster does not resume a rollout: unless that had failed, the cluster runs the new content. */
+    private static Outcome outcomeInKey(SignedDeployment signed, View view) {
+        boolean failed = view.rollout().digest().equals(signed.digest())
+                && view.rollout().outcome() == Outcome.FAILED;
+        return failed ? Outcome.FAILED : Outcome.COMPLETE;
     }
 
     /**
@@ -324,6 +289,7 @@ public final class Documents {
                 : !named.isEmpty() && (buildsOnOurs || named.stream().noneMatch(Peer::follows));
     }
 
+    /** Returns whether no member, including this one, has ever had what the cluster runs. */
     private boolean isNewCluster(List<Peer> others) {
         return current.serial() == 0
                 && !store.get().joined()
@@ -342,16 +308,18 @@ public final class Documents {
     }
 
     private String restoreAdvice(List<Peer> others) {
-        Inherited old = inherited;
+        RestoredDocument old = restored;
         if (old == null || !isNewCluster(others)) {
-            inherited = null;
+            restored = null;
             return "";
         }
         return old.advice();
     }
 
     private void accept(SignedDeployment signed, View view, Outcome outcome) throws DeployException, IOException {
-        Deployment next = trust.admitToRun(signed, view.cluster(), current.serial() - (unverified.isEmpty() ? 0 : 1));
+        // A copy that was edited may be replaced by the genuine document of the same number.
+        long lastGenuine = unverified.isEmpty() ? current.serial() : current.serial() - 1;
+        Deployment next = trust.admitToRun(signed, view.cluster(), lastGenuine);
         adopt(
                 next,
                 next.serial() == current.serial()

@@ -8,23 +8,20 @@ import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Sample;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.ChangePlanner;
+import dev.quoin.deploy.plan.ConfigurationReaders;
 import dev.quoin.deploy.plan.Inventory;
 import dev.quoin.deploy.rollout.LocalState.Intent;
-import dev.quoin.deploy.rollout.LocalState.Undo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Applies a deployment to this member, one step at a time. Everything that the next step needs is saved in the {@link StateStore},
- * because a step may restart the bundle {@code deploy} itself or end the process.
+ * Applies a deployment to this member, one step at a time. Each step is chosen afresh from what is installed and from the
+ * {@link ChangeJournal}: first the configurations, then the bundles and the engine, and last the checks and the trial.
  *
  * <p>From the step that changes a bundle on, the requests that its old or new filters would see wait until the samples
  * have passed. Requests for its endpoints and authenticators wait until the new version has started.
@@ -34,11 +31,11 @@ import java.util.stream.Stream;
  * but a rollback gets past it. An exception from a component's deactivation is only logged.
  */
 final class LocalChange {
+    /** The name of a step, by which {@link Restart} recognizes it in the stored state of any release. It must not be reworded. */
     static final String CONFIGURE = "write the configurations";
+
     private static final String SERVER = "dev.quoin.server";
     private static final String TRIAL = "trial";
-
-    private static final int ATTEMPTS_MAX = 3;
 
     /** Tells how a step has ended. */
     enum Result {
@@ -50,10 +47,17 @@ final class LocalChange {
 
     private final Deployment deployment;
     private final StateStore store;
-    private final Installation installation;
+    private final ChangeJournal journal;
+    private final BundleAccess bundles;
+    private final ConfigurationAccess configurations;
+    private final MemberChecks checks;
+    private final ClientGate gate;
     private final Consumer<String> progress;
     private final Consumer<Boolean> holdClients;
+
+    /** Whether the cluster can do without this member while a step restarts it. */
     private boolean mayRestart;
+
     /** Whether the plugins have passed their trial, and no bundle has changed since. */
     private boolean pluginsPassed;
 
@@ -73,9 +77,13 @@ final class LocalChange {
             Consumer<Boolean> holdClients) {
         this.deployment = deployment;
         this.store = store;
-        this.installation = installation;
         this.progress = progress;
         this.holdClients = holdClients;
+        journal = new ChangeJournal(deployment, store, installation);
+        bundles = installation.bundles();
+        configurations = installation.configurations();
+        checks = installation.checks();
+        gate = installation.gate();
     }
 
     /** Ends the running step early, because its goal is no longer wanted. Any thread may call it. */
@@ -92,174 +100,192 @@ final class LocalChange {
         return requests;
     }
 
-    /** Returns the content to install. After a failed rollout, that is the content that this member recorded before its change, if any. */
+    /** Returns the content to install. */
     Content target() {
-        LocalState state = store.get();
-        return hasFailed() && state.undo().serial() == deployment.serial()
-                ? state.undo().content()
-                : deployment.goal(state.outcome());
+        return journal.target();
     }
 
-    /** Records the intent to change, or continues one that was interrupted. */
+    /** Begins the change, or continues one that was interrupted. */
     void begin(ClusterAccess.View self, boolean restartAllowed) throws DeployException, IOException {
         mayRestart = restartAllowed;
-        installation.limit(Duration.ofMillis(deployment.trial().stepMillis()), this::isAbandoned);
-        LocalState state = store.get();
-        Intent earlier = state.intent();
-        Content target = target();
-        List<String> managed = Stream.concat(state.managed().stream(), target.bundleNames().stream())
-                .distinct()
-                .toList();
-        boolean atPrevious = !earlier.open()
-                && state.outcome() == Outcome.ROLLING
-                && state.running().equals(deployment.previous());
-        Undo undo = atPrevious ? new Undo(deployment.serial(), recordInstalled(managed)) : state.undo();
-        List<String> broken = earlier.open() ? earlier.broken() : installation.broken();
-        boolean rollingBack = deployment.isReturn(state.outcome());
-        boolean decidesRollout = !rollingBack
-                && state.outcome() == Outcome.ROLLING
-                && deployment.members().contains(self.id());
-        Content before = undo.serial() == deployment.serial() ? undo.content() : state.running();
-        // A rollback has its own target as the fallback, because the code that it removes may end the process when it
-        // is stopped.
-        LocalState.Turn turn = new LocalState.Turn(
-                deployment.serial(),
-                installation.process(),
-                decidesRollout ? self.name() : "",
-                rollingBack ? target : before,
-                earlier.turn().affected());
-        store.save(state.intending(
-                new Intent(true, target, managed, broken, earlier.step(), earlier.attempts(), turn), undo));
-        installation.hold(turn.affected());
-    }
-
-    /** Makes requests wait for the filters that the next step changes. Filters that only a later step changes keep serving. */
-    private void hold(List<String> bundles, List<String> pids, Map<String, Set<String>> readers)
-            throws DeployException, IOException {
-        LocalState state = store.get();
-        Set<String> changed = new TreeSet<>(state.intent().turn().affected());
-        changed.addAll(bundles);
-        pids.forEach(pid -> changed.addAll(readersOf(pid, readers)));
-        List<String> affected = List.copyOf(installation.withDependents(changed));
-        store.save(state.intending(state.intent().affecting(affected), state.undo()));
-        installation.hold(affected);
-    }
-
-    private static List<String> readersOf(String pid, Map<String, Set<String>> readers) {
-        return readers.entrySet().stream()
-                .filter(bundle -> bundle.getValue().contains(pid.split("~", 2)[0]))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    /** Records the installed versions of the managed bundles and the engine, for a rollback. */
-    private Content recordInstalled(List<String> managed) throws DeployException {
-        Inventory inventory = installation.inventory();
-        List<Artifact> bundles = new ArrayList<>();
-        for (String name : managed) {
-            Inventory.Installed installed = inventory.bundles().get(name);
-            if (installed != null && !installed.isOriginal()) {
-                bundles.add(installation
-                        .preserve(name)
-                        .replacing(installed.isAdded() ? List.of() : List.of(installed.original())));
-            }
-        }
-        return store.get().running().withBundles(bundles).withEngine(inventory.engine());
+        bundles.limitSteps(Duration.ofMillis(deployment.trial().stepMillis()), this::isAbandoned);
+        checks.forgetTrial();
+        journal.begin(self);
+        gate.holdFilters(journal.intent().turn().affected());
     }
 
     /** Makes the next step. */
     Result step() throws DeployException, IOException {
-        Intent intent = store.get().intent();
+        Intent intent = journal.intent();
         Content target = intent.target();
-        Inventory inventory = installation.inventory();
-        installation.setFallback(intent.turn().fallback(), intent.managed(), "");
+        Inventory inventory = bundles.inventory();
+        bundles.setFallback(intent.turn().fallback(), intent.managed(), "");
         List<Change> outstanding = new ChangePlanner(target, intent.managed()).outstanding(inventory);
-        List<String> replaced =
-                outstanding.stream().filter(Change::replaces).map(Change::name).toList();
-        List<String> unconfigured = installation.unconfigured(target);
-        Map<String, Set<String>> readers = installation.readers();
-        List<String> due = new ArrayList<>();
-        for (String pid : unconfigured) {
-            // Postpone a configuration while a bundle that reads it is still to be replaced, so that the old version
-            // never
-            // gets it. Delete a configuration only after all changes of bundles.
-            List<String> bundles = readersOf(pid, readers);
-            if (Collections.disjoint(bundles, replaced)
-                    && (outstanding.isEmpty() || target.configurations().containsKey(pid))
-                    && isAllowed(bundles)) {
-                due.add(pid);
-            }
-        }
+        List<String> outdated = configurations.outdated(target);
+        ConfigurationReaders readers = new ConfigurationReaders(bundles.configurationPids());
+
+        List<String> due = dueConfigurations(outdated, outstanding, readers);
         if (!due.isEmpty()) {
-            hold(List.of(), due, readers);
+            holdFiltersOf(readers.ofAny(due));
             beginStep(CONFIGURE);
             pluginsPassed = false;
-            installation.configure(target, due);
+            configurations.write(target, due);
             return Result.CONTINUES;
         }
-        List<Change> allowed = new ArrayList<>();
-        for (Change change : outstanding) {
-            if (isAllowed(affected(change))) {
-                allowed.add(change);
-            }
-        }
-        Change next = ChangePlanner.next(allowed, inventory, installation).orElse(null);
+        Change next = ChangePlanner.next(allowed(outstanding), inventory, bundles).orElse(null);
         if (next == null) {
-            return outstanding.isEmpty() && unconfigured.isEmpty() ? finish(intent) : Result.HELD_BACK;
+            return outstanding.isEmpty() && outdated.isEmpty() ? finish(intent) : Result.HELD_BACK;
         } else if (next.kind() == Change.Kind.SWITCH) {
             switchEngine(next, intent);
         } else {
-            List<String> pids = unconfigured.stream()
-                    .filter(pid -> next.replaces() && readersOf(pid, readers).contains(next.name()))
+            // The configurations of a bundle that is replaced change with it, while it is stopped.
+            List<String> pids = outdated.stream()
+                    .filter(pid -> next.replaces() && readers.of(pid).contains(next.name()))
                     .toList();
-            hold(affected(next), pids, readers);
-            applyChange(
-                    next,
-                    new Installation.Swap(
-                            pids,
-                            hasFailed() ? deployment.content() : store.get().running(),
-                            target),
-                    inventory);
+            holdFiltersOf(Stream.concat(restartedBy(next).stream(), readers.ofAny(pids).stream()).toList());
+            Content before = hasFailed() ? deployment.content() : store.get().running();
+            changeBundles(next, new BundleAccess.Swap(pids, before, target), inventory);
         }
         return Result.CONTINUES;
     }
 
-    /** Returns the bundles that a change replaces or restarts. */
-    private List<String> affected(Change change) throws DeployException {
-        List<String> bundles = new ArrayList<>(change.bundles());
-        for (Artifact jar : change.jars()) {
-            if (installation.mayProvide(jar)) {
-                bundles.add(SERVER);
+    /** Returns those of the outdated configurations that can be written or deleted before the next change of a bundle. */
+    private List<String> dueConfigurations(List<String> outdated, List<Change> outstanding, ConfigurationReaders readers)
+            throws DeployException {
+        List<String> replaced =
+                outstanding.stream().filter(Change::replaces).map(Change::name).toList();
+        List<String> due = new ArrayList<>();
+        for (String pid : outdated) {
+            // The old version of a bundle must never get the configuration that is meant for the new one.
+            boolean awaitsReplacement = !Collections.disjoint(readers.of(pid), replaced);
+            // A bundle that is to be removed still serves, and needs its configuration until then.
+            boolean deletedTooEarly =
+                    !outstanding.isEmpty() && !journal.intent().target().configurations().containsKey(pid);
+            if (!awaitsReplacement && !deletedTooEarly && mayChange(readers.of(pid))) {
+                due.add(pid);
             }
         }
-        return bundles;
+        return due;
     }
 
-    private boolean isAllowed(List<String> bundles) throws DeployException {
-        for (String bundle : bundles) {
-            if (!mayRestart && installation.restartsMember(bundle)) {
+    private List<Change> allowed(List<Change> changes) throws DeployException {
+        List<Change> allowed = new ArrayList<>();
+        for (Change change : changes) {
+            if (mayChange(restartedBy(change))) {
+                allowed.add(change);
+            }
+        }
+        return allowed;
+    }
+
+    private boolean mayChange(List<String> names) throws DeployException {
+        for (String bundle : names) {
+            if (!mayRestart && bundles.restartsMember(bundle)) {
                 return false;
             }
         }
         return true;
     }
 
+    /** Returns the bundles that a change replaces or restarts. A new provider of a core service restarts the server. */
+    private List<String> restartedBy(Change change) throws DeployException {
+        List<String> names = new ArrayList<>(change.bundles());
+        for (Artifact jar : change.jars()) {
+            if (bundles.mayProvide(jar)) {
+                names.add(SERVER);
+            }
+        }
+        return names;
+    }
+
+    /** Makes requests wait for the filters that the next step changes. Filters that only a later step changes keep serving. */
+    private void holdFiltersOf(List<String> changed) throws DeployException, IOException {
+        gate.holdFilters(journal.addAffected(changed));
+    }
+
+    private void changeBundles(Change change, BundleAccess.Swap swap, Inventory inventory)
+            throws DeployException, IOException {
+        beginStep(change.describe());
+        pluginsPassed = false;
+        Intent intent = journal.intent();
+        boolean lacksPartOfTarget = !new ChangePlanner(intent.target(), List.of()).outstanding(inventory).isEmpty();
+        if (change.kind() == Change.Kind.UNINSTALL && lacksPartOfTarget) {
+            // The bundle goes before its successor is installed, and no request may pass in between.
+            holdClients.accept(true);
+        }
+        try {
+            bundles.apply(change, swap, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
+        } catch (DeployException e) {
+            if (!mayRetryStopped(change, inventory)) {
+                throw e;
+            }
+            stop(change.name());
+        }
+    }
+
+    /**
+     * Returns whether an update that has failed may be repeated with the bundle stopped, which skips the update's checks. Only a
+     * return may do that, because it must get past a plugin whose stop hangs. It must not for a provider of a core service, for which
+     * those checks protect the data.
+     */
+    private boolean mayRetryStopped(Change change, Inventory inventory) throws DeployException {
+        return deployment.isReturn(store.get().outcome())
+                && change.kind() == Change.Kind.UPDATE
+                && inventory.isAdded(change.name())
+                && inventory.isActive(change.name())
+                && !(restartedBy(change).contains(SERVER) && bundles.restartsMember(change.name()));
+    }
+
+    private void stop(String bundle) throws DeployException, IOException {
+        Change stop = Change.of(Change.Kind.STOP, bundle);
+        holdClients.accept(true);
+        beginStep(stop.describe());
+        try {
+            bundles.apply(stop, BundleAccess.Swap.NONE, false, detail -> {});
+        } catch (DeployException e) {
+            // A bundle that throws from its stop is stopped all the same.
+            if (bundles.inventory().isActive(bundle)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Switches the storage engine. It first tries the plugins and releases the waiting requests, because copying the store can take minutes. */
+    private void switchEngine(Change change, Intent intent) throws DeployException, IOException {
+        if (decidesRollout()) {
+            // A filter that is still to be uninstalled may refuse a sample that must pass, so those come later.
+            tryPlugins(deployment.trial().samples().stream()
+                    .filter(Sample::refused)
+                    .toList());
+        }
+        beginStep(change.describe());
+        // From now on the store may be in the new engine, so the launcher must not remove that engine's bundle.
+        bundles.setFallback(intent.turn().fallback(), intent.managed(), change.name());
+        releaseRequests();
+        checks.awaitServing();
+        long calls = bundles.switchEngine(
+                change.name(), trialTime(), detail -> progress.accept(change.describe() + ": " + detail));
+        if (!trialTime().isZero()) {
+            addTrialRequests(calls);
+        }
+    }
+
     private Result finish(Intent intent) throws DeployException, IOException {
         Content target = intent.target();
+        // A bundle that was broken before is no reason to fail, unless the new deployment itself names it.
         excused = intent.broken().stream()
                 .filter(name -> hasFailed() || !target.bundleNames().contains(name))
                 .toList();
         beginStep("check the components and filters");
-        installation.verify(target, excused);
+        checks.awaitWorking(target, excused);
         onTrial = decidesRollout();
         if (onTrial) {
             tryPlugins(deployment.trial().samples());
-            installation.verify(target, excused);
+            checks.awaitWorking(target, excused);
         }
         // Clear the fallback before the state is saved, so that a crash in between leaves the change open.
-        installation.setFallback(Content.EMPTY, List.of(), "");
-        LocalState state = store.get();
-        store.save(state.reaching(deployment.goal(state.outcome()), hasFailed() ? 0 : deployment.serial()));
+        bundles.setFallback(Content.EMPTY, List.of(), "");
+        journal.end();
         return Result.DONE;
     }
 
@@ -271,44 +297,26 @@ final class LocalChange {
     /** Throws if the new code has failed since the change. The last check also demands that the member and its filters work. */
     void recheck(boolean last) throws DeployException {
         if (last) {
-            installation.verify(deployment.content(), excused);
+            checks.awaitWorking(deployment.content(), excused);
         }
-        installation.recheck(excused);
+        checks.requireNoNewFailure(excused);
     }
 
     /** Checks the samples before any client's request reaches a changed filter, and then watches those requests. */
     private void tryPlugins(List<Sample> samples) throws DeployException, IOException {
         beginStep(TRIAL);
-        installation.check(samples);
-        List<String> affected = store.get().intent().turn().affected();
+        checks.checkSamples(samples);
+        List<String> affected = journal.intent().turn().affected();
         if (!pluginsPassed && !affected.isEmpty() && !trialTime().isZero()) {
-            addTrialRequests(installation.watch(
+            addTrialRequests(checks.runTrial(
                     affected, trialTime(), this::releaseRequests, detail -> progress.accept(TRIAL + ": " + detail)));
         }
         pluginsPassed = true;
     }
 
-    /** Switches the storage engine. It first tries the plugins and releases the waiting requests, because copying the store can take minutes. */
-    private void switchEngine(Change change, Intent intent) throws DeployException, IOException {
-        if (decidesRollout()) {
-            // Check only the samples that must be refused: a filter that is still to be uninstalled may refuse the
-            // others.
-            tryPlugins(deployment.trial().samples().stream()
-                    .filter(Sample::refused)
-                    .toList());
-        }
-        beginStep(change.describe());
-        installation.setFallback(intent.turn().fallback(), intent.managed(), change.name());
-        releaseRequests();
-        long calls = installation.switchEngine(
-                change.name(), trialTime(), detail -> progress.accept(change.describe() + ": " + detail));
-        if (!trialTime().isZero()) {
-            addTrialRequests(calls);
-        }
-    }
-
     private void releaseRequests() {
-        installation.hold(List.of());
+        gate.holdFilters(List.of());
+        // A member that is new, or is catching up with a complete rollout, serves only when it has the whole deployment.
         if (store.get().joined() && store.get().outcome() != Outcome.COMPLETE) {
             holdClients.accept(false);
         }
@@ -318,71 +326,17 @@ final class LocalChange {
         requests = Math.max(0, requests) + more;
     }
 
+    private void beginStep(String step) throws DeployException, IOException {
+        journal.beginStep(step);
+        progress.accept(step);
+    }
+
     private boolean decidesRollout() {
-        return !store.get().intent().turn().judge().isEmpty();
+        return journal.intent().turn().decidesRollout();
     }
 
     private Duration trialTime() {
         return Duration.ofMillis(decidesRollout() ? deployment.trial().millis() : 0);
-    }
-
-    private void applyChange(Change change, Installation.Swap swap, Inventory inventory)
-            throws DeployException, IOException {
-        beginStep(change.describe());
-        pluginsPassed = false;
-        Intent intent = store.get().intent();
-        if (change.kind() == Change.Kind.UNINSTALL
-                && !new ChangePlanner(intent.target(), List.of())
-                        .outstanding(inventory)
-                        .isEmpty()) {
-            // Make clients wait, because the bundle is uninstalled before its successor is installed.
-            holdClients.accept(true);
-        }
-        try {
-            installation.apply(
-                    change, swap, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
-        } catch (DeployException e) {
-            if (!deployment.isReturn(store.get().outcome())
-                    || change.kind() != Change.Kind.UPDATE
-                    || !inventory.isAdded(change.name())
-                    || !isRunning(change.name(), inventory)
-                    || (affected(change).contains(SERVER) && installation.restartsMember(change.name()))) {
-                throw e;
-            }
-            stop(change.name());
-        }
-    }
-
-    /**
-     * Stops a bundle whose rollback has failed, as it does if the bundle's stop hangs, so that the next step replaces it while it is stopped.
-     * This must not be used for a provider, because replacing a stopped bundle skips the check of the data.
-     */
-    private void stop(String bundle) throws DeployException, IOException {
-        Change stop = Change.of(Change.Kind.STOP, bundle);
-        holdClients.accept(true);
-        beginStep(stop.describe());
-        try {
-            installation.apply(stop, Installation.Swap.NONE, false, detail -> {});
-        } catch (DeployException e) {
-            if (isRunning(bundle, installation.inventory())) {
-                throw e;
-            }
-        }
-    }
-
-    private static boolean isRunning(String bundle, Inventory inventory) {
-        return !inventory.after(Change.of(Change.Kind.STOP, bundle)).equals(inventory);
-    }
-
-    /** Records and reports the step that begins, and throws if it has been begun too often. */
-    private void beginStep(String step) throws DeployException, IOException {
-        LocalState next = store.get().at(step);
-        if (next.intent().attempts() > ATTEMPTS_MAX) {
-            throw new DeployException("the step \"" + step + "\" was begun " + ATTEMPTS_MAX
-                    + " times and never ended; see the member's log");
-        }
-        store.save(next);
-        progress.accept(step);
     }
 
     private boolean hasFailed() {

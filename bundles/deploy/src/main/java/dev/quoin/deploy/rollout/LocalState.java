@@ -11,10 +11,16 @@ import java.util.Objects;
 /**
  * What a member keeps on its disk about deployments.
  *
+ * <p>The names of the components are those in {@code state.json}.
+ *
  * @param signed the last document that it accepted
+ * @param outcome how the rollout of that document stands, as far as the member knows
+ * @param failure why that rollout failed, or the empty string
  * @param joined whether it has ever had what the cluster runs
  * @param running the content that it last reached
  * @param applied the serial number of the document whose new content that is; 0 after a return to the previous content
+ * @param intent the change that has begun, if there is one
+ * @param undo what the member returns to if the rollout fails
  */
 public record LocalState(
         SignedDeployment signed,
@@ -31,8 +37,10 @@ public record LocalState(
     /**
      * A change that has begun. Each step is recorded before it is made.
      *
+     * @param open false if there is no such change
      * @param managed the bundles that deployments may have changed
      * @param broken the bundles that had failed before the change
+     * @param step describes the step in progress, or is empty
      * @param attempts how often {@code step} has been started
      */
     public record Intent(
@@ -55,7 +63,7 @@ public record LocalState(
             return new Intent(open, target, managed, broken, step, attempts, next);
         }
 
-        Intent at(String next) {
+        Intent withStep(String next) {
             return new Intent(open, target, managed, broken, next, next.equals(step) ? attempts + 1 : 1, turn);
         }
     }
@@ -71,6 +79,10 @@ public record LocalState(
      */
     public record Turn(long serial, String process, String judge, Content fallback, List<String> affected) {
         static final Turn NONE = new Turn(0, "", "", Content.EMPTY, List.of());
+
+        boolean decidesRollout() {
+            return !judge.isEmpty();
+        }
     }
 
     /** What the member really ran before the deployment {@code serial}, including its engine and jars that were installed locally. */
@@ -121,13 +133,14 @@ public record LocalState(
         return begunFor == 0 || begunFor == deployment.serial() || deployment.isReturn(outcome);
     }
 
+    /** Accepts a newer document. A change that is open stays open, because its steps so far are not undone. */
     LocalState accepting(SignedDeployment next, Outcome known) {
-        return new LocalState(next, known, "", joined, running, applied, intent.at(""), undo);
+        return new LocalState(next, known, "", joined, running, applied, intent.withStep(""), undo);
     }
 
     /** Accepts the document of another cluster than the last one's, and forgets the earlier cluster's serial numbers. */
     LocalState movingTo(SignedDeployment next) {
-        return new LocalState(next, Outcome.ROLLING, "", false, running, 0, intent.at(""), Undo.NONE);
+        return new LocalState(next, Outcome.ROLLING, "", false, running, 0, intent.withStep(""), Undo.NONE);
     }
 
     /** Takes a verified copy of the last document, which also tells what the member must be running if it has applied it. */
@@ -147,6 +160,7 @@ public record LocalState(
         return new LocalState(signed, next, reason, joined, running, applied, intent, undo);
     }
 
+    /** Notes that the member has had what the cluster runs. */
     LocalState joining() {
         return new LocalState(signed, outcome, failure, true, running, applied, intent, undo);
     }
@@ -155,10 +169,11 @@ public record LocalState(
         return new LocalState(signed, outcome, failure, joined, running, applied, next, before);
     }
 
-    LocalState at(String step) {
-        return intending(intent.at(step), undo);
+    LocalState withStep(String step) {
+        return intending(intent.withStep(step), undo);
     }
 
+    /** Ends the change. */
     LocalState reaching(Content content, long serial) {
         return new LocalState(signed, outcome, failure, joined, content, serial, Intent.NONE, undo);
     }

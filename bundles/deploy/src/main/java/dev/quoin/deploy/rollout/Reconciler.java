@@ -14,14 +14,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one member into line with the cluster's deployment. One thread calls it; any thread may read {@link
- * #progress}.
+ * Brings one member into line with the cluster's deployment. Each {@link #tick} either makes one step of the change in progress, or
+ * reads the keys, asks the peers, and does what {@link RolloutPlanner} decides. One thread calls it, except where a method says
+ * otherwise.
  *
  * <p>A member that lacks the deployment replicates and votes, and serves the v2 API, which no filter sees. It applies
  * the deployment even if another member is down. If it cannot run the deployment, it tries again with a growing delay,
@@ -36,25 +36,23 @@ public final class Reconciler {
     private final Installation installation;
     private final Documents documents;
     private final LongSupplier millis;
-    private final boolean optional;
+    private final OwnProgress own;
+    private final KeyWriter keys;
     private final TurnWatch turns = new TurnWatch();
 
-    private volatile Progress progress = Progress.NONE;
     /** The change in progress, while this member has the turn. */
     private volatile @Nullable LocalChange change;
 
+    private FinishedTurn finishedTurn;
     private @Nullable View lastView;
-    private boolean serves;
-    private String activity = "";
-    private String configurationProblem = "";
-    private Setback setback = new Setback();
-    /** Describes the end of the last process during a change, until that has been dealt with. */
-    private String death = "";
 
-    private boolean stuckInReturn;
-    private boolean undoesRollback;
-    private MemberTrial trial;
-    private long lastActive;
+    /** Describes how the last process ended during a change, until that has been dealt with. */
+    private String interruption = "";
+
+    /** Whether a failure in this member's turn would make most voters fail at a rollback, as of the beginning of that turn. */
+    private boolean failureUndoesRollback;
+
+    /** The time at which an idle member next asks its peers. */
     private long nextPoll;
 
     /**
@@ -75,29 +73,35 @@ public final class Reconciler {
         this.installation = installation;
         this.documents = documents;
         this.millis = millis;
-        this.optional = optional;
-        trial = new MemberTrial(store.get(), documents.current());
+        own = new OwnProgress(store, installation, documents, millis, optional);
+        keys = new KeyWriter(store, cluster, documents);
+        finishedTurn = new FinishedTurn(store.get(), documents.current());
         nextPoll = millis.getAsLong();
-        lastActive = nextPoll;
     }
 
+    /** Returns where this member stands. Any thread may call it. */
     public Progress progress() {
-        return progress;
+        return own.get();
+    }
+
+    /** Returns whether the rollout has ended and this member has done its part. */
+    public boolean isSettled() {
+        return store.get().outcome() != Outcome.ROLLING && own.phase(change != null) == Phase.DONE;
     }
 
     /** Restores the configurations from the member's own copy. The launcher has restored the bundles. */
     public void start() {
-        Restart restart = new Restart(store.get(), installation.process());
-        death = restart.wasInterrupted() ? restart.interruptionReason() : "";
+        Restart restart = new Restart(store.get(), installation.bundles().processId());
+        interruption = restart.wasInterrupted() ? restart.interruptionReason() : "";
         restoreConfigurations();
     }
 
     private void restoreConfigurations() {
         try {
-            new Restart(store.get(), installation.process()).configure(installation);
-            configurationProblem = "";
+            new Restart(store.get(), installation.bundles().processId()).configure(installation.configurations());
+            own.configurationProblem = "";
         } catch (DeployException e) {
-            configurationProblem = e.reason();
+            own.configurationProblem = e.reason();
         }
         publish();
     }
@@ -107,28 +111,38 @@ public final class Reconciler {
         LocalChange running = change;
         try {
             if (running == null) {
-                return plan();
-            }
-            if (running.isAbandoned()) {
+                return decide();
+            } else if (running.isAbandoned()) {
                 change = null;
             } else {
-                step(running);
+                continueChange(running);
             }
             return true;
         } catch (DeployException e) {
             if (running != null && running.isAbandoned()) {
+                // The step was cut short on purpose, so its failure says nothing about the deployment.
                 change = null;
             } else {
                 fail(e.reason());
             }
             return true;
         } finally {
-            lastActive = running == null ? lastActive : millis.getAsLong();
+            if (running != null) {
+                own.lastActive = millis.getAsLong();
+            }
             publish();
         }
     }
 
-    private void step(LocalChange running) throws DeployException, IOException {
+    /** Ends the change in progress if a rollback or a failure has overtaken it. A second thread calls this, since steps block. */
+    public void abandonIfOvertaken() throws DeployException, IOException {
+        LocalChange running = change;
+        if (running != null && documents.hasOvertaken(progress())) {
+            running.abandon();
+        }
+    }
+
+    private void continueChange(LocalChange running) throws DeployException, IOException {
         LocalChange.Result result = running.step();
         if (result == LocalChange.Result.DONE) {
             LOG.info(
@@ -137,53 +151,39 @@ public final class Reconciler {
                             : "this member runs deployment {}",
                     documents.current().serial());
             change = null;
-            trial = new MemberTrial(running);
-            configurationProblem = "";
-            reset();
-            installation.hold(List.of());
+            finishedTurn = new FinishedTurn(running);
+            own.configurationProblem = "";
+            startAfresh();
+            installation.gate().holdFilters(List.of());
         } else if (result == LocalChange.Result.HELD_BACK) {
-            serves = true;
+            // The cluster needs this member for its quorum, so it serves with the part of the return that it could make.
+            own.mayServe = true;
             block(
                     Setback.Cause.QUORUM,
                     "the rest of the change restarts the member, so it is " + RolloutPlanner.NO_QUORUM);
         }
     }
 
-    /** Ends the change in progress if a rollback or a failure has overtaken it. A second thread calls this, since steps block. */
-    public void reviewChange() throws DeployException, IOException {
-        LocalChange running = change;
-        if (running != null && documents.hasOvertaken(progress)) {
-            running.abandon();
-        }
-    }
-
-    /** Returns whether the rollout has ended and this member has done its part. */
-    public boolean isSettled() {
-        return store.get().outcome() != Outcome.ROLLING && phase() == Phase.DONE;
-    }
-
-    private boolean plan() throws DeployException, IOException {
-        if (!configurationProblem.isEmpty()) {
+    /** Looks at the cluster while no change is in progress, and returns whether the next step should follow at once. */
+    private boolean decide() throws DeployException, IOException {
+        if (!own.configurationProblem.isEmpty()) {
             restoreConfigurations();
         }
-        if (!death.isEmpty()) {
-            recover();
+        if (!interruption.isEmpty()) {
+            judgeInterruptedChange();
         }
-        // This is shown for as long as the member cannot read the keys.
-        activity = lastView == null ? "the member is starting" : activity;
+        if (lastView == null) {
+            // This is shown for as long as the member cannot read the keys.
+            own.activity = "the member is starting";
+        }
         View view = cluster.view();
-        lastActive = millis.getAsLong();
-        setback.expire(lastActive);
-        if (!serves
-                && isSettled()
-                && store.get().joined()
-                && documents.isStored(view)
-                && documents.obstacle().isEmpty()) {
-            // The member's own copy is current, so it need not wait for any peer.
-            serves = true;
+        own.lastActive = millis.getAsLong();
+        own.setback.expire(own.lastActive);
+        if (!own.mayServe && hasCurrentCopy(view)) {
+            own.mayServe = true;
             publish();
         }
-        if (serves && isSettled() && view.equals(lastView) && millis.getAsLong() < nextPoll) {
+        if (own.mayServe && isSettled() && view.equals(lastView) && millis.getAsLong() < nextPoll) {
             return false;
         }
         List<Peer> others = cluster.others(documents.current().members());
@@ -191,117 +191,134 @@ public final class Reconciler {
         boolean heard =
                 others.stream().allMatch(Peer::learner) || others.stream().anyMatch(Peer::isUp);
         if (!heard && !store.get().joined()) {
-            activity = "waiting for an answer from another member";
+            // A client may have deleted the key, so a new member does not take its word for what the cluster runs.
+            own.activity = "waiting for an answer from another member";
             return false;
         }
+        acceptNewerDocument(view, others);
+        return followPlanner(view, others);
+    }
+
+    /** Returns whether the member runs the document that the key holds, so that it can serve without asking any peer. */
+    private boolean hasCurrentCopy(View view) {
+        return isSettled()
+                && store.get().joined()
+                && documents.isStored(view)
+                && documents.obstacle().isEmpty();
+    }
+
+    private void acceptNewerDocument(View view, List<Peer> others) throws IOException {
         long serial = documents.current().serial();
         if (documents.update(view, others)) {
-            reset();
-            trial = new MemberTrial(store.get(), documents.current());
+            startAfresh();
+            finishedTurn = new FinishedTurn(store.get(), documents.current());
             if (documents.current().serial() == serial) {
                 // A verified copy has replaced one that was edited.
                 restoreConfigurations();
             }
         }
         publish();
+    }
+
+    private boolean followPlanner(View view, List<Peer> others) throws DeployException, IOException {
         if (planner(view, others).next() instanceof RolloutPlanner.Conclude end) {
             conclude(end.outcome(), end.failure());
             return true;
         }
-        // A member that holds its clients may change out of turn, so it first admits them if it can.
+        // A member that holds its clients may change out of turn, so it first admits them if it can, and plans again.
         admitClients(view);
         RolloutPlanner planner = planner(view, others);
-        trial.review(planner);
+        finishedTurn.review(planner);
         RolloutPlanner.Action action = planner.next();
         if (action instanceof RolloutPlanner.TakeTurn turn) {
-            undoesRollback = planner.failureUndoesRollback();
+            failureUndoesRollback = planner.failureUndoesRollback();
             return takeTurn(view, turn.rollout(), planner.mayRestart());
         }
-        activity = action instanceof RolloutPlanner.Wait wait ? wait.reason() : "";
-        boolean idle = new KeyUpkeep(store, cluster, documents).run(view, planner, millis.getAsLong());
+        own.activity = action instanceof RolloutPlanner.Wait wait ? wait.reason() : "";
+        boolean idle = keys.update(view, planner, millis.getAsLong());
         nextPoll = millis.getAsLong() + (idle ? IDLE_POLL_MILLIS : 0);
         return false;
     }
 
     private RolloutPlanner planner(View view, List<Peer> others) {
-        Peer self = new Peer(view.id(), view.name(), view.learner(), Peer.Contact.FOLLOWS, progress);
+        Peer self = new Peer(view.id(), view.name(), view.learner(), Peer.Contact.FOLLOWS, progress());
         Deployment deployment = documents.current();
         TurnWatch.Findings findings = turns.observe(self, others, view.rollout(), deployment, millis.getAsLong());
         return new RolloutPlanner(self, others, view.leader(), deployment.members(), view.rollout(), findings);
     }
 
-    /** Draws the consequence of the last process's end during a change. A return just goes on. */
-    private void recover() throws IOException {
+    /** The new code may have ended the last process, so its change has failed. A return to earlier code just goes on. */
+    private void judgeInterruptedChange() throws IOException {
         LocalState state = store.get();
         LocalState.Turn turn = state.intent().turn();
         if (turn.serial() == documents.current().serial()
                 && !documents.current().isReturn(state.outcome())) {
-            if (state.outcome() == Outcome.ROLLING && !turn.judge().isEmpty()) {
-                conclude(Outcome.FAILED, turn.judge() + ": " + death);
+            if (state.outcome() == Outcome.ROLLING && turn.decidesRollout()) {
+                conclude(Outcome.FAILED, turn.judge() + ": " + interruption);
             } else if (!state.intent().step().isEmpty()) {
-                block(Setback.Cause.DEATH, death);
+                block(Setback.Cause.PROCESS_EXIT, interruption);
             }
         }
-        death = "";
+        interruption = "";
     }
 
+    /** Begins this member's change, and returns false if another member has taken the turn first. */
     private boolean takeTurn(View view, Rollout turn, boolean mayRestart) throws DeployException, IOException {
         if (!documents.unverified().isEmpty()) {
             throw new DeployException(documents.unverified());
         }
-        LocalChange next = newChange();
-        cluster.fetch(installation.inventory().applicable(next.target()), this::report);
+        LocalChange next = prepareChange();
         if (!cluster.replace(view, turn)) {
             return false;
         }
-        activity = "";
+        own.activity = "";
         next.begin(view, mayRestart);
         change = next;
         return true;
     }
 
-    private LocalChange newChange() {
-        return new LocalChange(documents.current(), store, installation, this::report, hold -> {
-            serves = !hold;
+    /** Creates a change, and fetches its jars. */
+    private LocalChange prepareChange() throws DeployException, IOException {
+        LocalChange next = new LocalChange(documents.current(), store, installation, this::report, hold -> {
+            own.mayServe = !hold;
             publish();
         });
+        cluster.fetch(installation.bundles().inventory().applicable(next.target()), this::report);
+        return next;
     }
 
     private void admitClients(View view) throws IOException {
         LocalState state = store.get();
-        Deployment deployment = documents.current();
         // The key is not trusted, but it may delay a member that is starting until a peer confirms the outcome.
         boolean complete = state.outcome() == Outcome.COMPLETE
                 || (view.rollout().outcome() == Outcome.COMPLETE
-                        && view.rollout().digest().equals(progress.digest()));
-        if (state.mayServe(deployment, complete) && documents.obstacle().isEmpty()) {
+                        && view.rollout().digest().equals(progress().digest()));
+        if (state.mayServe(documents.current(), complete) && documents.obstacle().isEmpty()) {
             if (!state.joined()) {
                 store.save(state.joining());
             }
-            serves = true;
+            own.mayServe = true;
             publish();
         }
     }
 
+    /** Records how the rollout has ended. */
     private void conclude(Outcome outcome, String failure) throws IOException {
-        boolean heldBack = setback.awaitsQuorum();
-        trial.end();
-        store.save(store.get().concluding(outcome, failure).at(""));
-        reset();
+        Deployment deployment = documents.current();
+        boolean heldBack = own.setback.awaitsQuorum();
+        finishedTurn.endTrial();
+        store.save(store.get().concluding(outcome, failure).withStep(""));
+        startAfresh();
         if (outcome == Outcome.FAILED) {
-            LOG.warn(
-                    "deployment {} failed, and is rolled back: {}",
-                    documents.current().serial(),
-                    failure);
+            LOG.warn("deployment {} failed, and is rolled back: {}", deployment.serial(), failure);
         } else {
-            LOG.info(
-                    "the rollout of deployment {} is complete",
-                    documents.current().serial());
-            serves &=
-                    heldBack || store.get().running().equals(documents.current().content());
+            LOG.info("the rollout of deployment {} is complete", deployment.serial());
+            // A member that the rollout has left behind stops serving, unless the cluster needs it for its quorum.
+            own.mayServe &= heldBack || store.get().running().equals(deployment.content());
         }
     }
 
+    /** Deals with a failure on this member: it either fails the whole rollout, or blocks only this member. */
     private void fail(String reason) throws IOException {
         boolean hadTurn = change != null;
         change = null;
@@ -309,15 +326,14 @@ public final class Reconciler {
         Deployment deployment = documents.current();
         // A plugin that hangs must not fail the return from it.
         boolean stuck = deployment.isReturn(store.get().outcome())
-                && !installation.stuck().isEmpty();
-        stuckInReturn |= stuck && hadTurn;
-        boolean decides = !stuck && (undoesRollback || deployment.purpose() != Deployment.Purpose.ROLLBACK);
-        // A member that came later may only not have heard yet that the rollout is complete.
+                && !installation.bundles().stuck().isEmpty();
+        own.stuckInReturn |= stuck && hadTurn;
+        boolean decides = !stuck && (failureUndoesRollback || deployment.purpose() != Deployment.Purpose.ROLLBACK);
+        // A member that has joined since the check cannot fail the rollout, which may be complete without its knowing.
         if (store.get().outcome() == Outcome.ROLLING && deployment.members().contains(view.id()) && decides) {
             conclude(Outcome.FAILED, view.name() + ": " + reason);
             publish();
             if (hadTurn) {
-                // The failure may have stopped the member, so the return cannot depend on reading the keys.
                 returnAtOnce(view);
             }
         } else {
@@ -325,19 +341,10 @@ public final class Reconciler {
         }
     }
 
-    private void block(Setback.Cause cause, String reason) throws IOException {
-        change = null;
-        setback.record(documents.current().serial(), cause, reason, millis.getAsLong());
-        installation.hold(List.of());
-        if (!store.get().intent().step().isEmpty()) {
-            store.save(store.get().at(""));
-        }
-    }
-
+    /** The failure may have stopped the member, so its return cannot depend on reading the keys. */
     private void returnAtOnce(View view) throws IOException {
         try {
-            LocalChange back = newChange();
-            cluster.fetch(installation.inventory().applicable(back.target()), this::report);
+            LocalChange back = prepareChange();
             back.begin(view, true);
             change = back;
         } catch (DeployException e) {
@@ -345,61 +352,29 @@ public final class Reconciler {
         }
     }
 
-    private void reset() {
-        activity = "";
-        setback = new Setback();
+    /** Leaves the change until a later attempt, for which the other members do not wait. */
+    private void block(Setback.Cause cause, String reason) throws IOException {
+        change = null;
+        own.setback.record(documents.current().serial(), cause, reason, millis.getAsLong());
+        installation.gate().holdFilters(List.of());
+        if (!store.get().intent().step().isEmpty()) {
+            store.save(store.get().withStep(""));
+        }
+    }
+
+    /** Forgets earlier failures and their delays, and has the next step ask the peers. */
+    private void startAfresh() {
+        own.activity = "";
+        own.setback = new Setback();
         nextPoll = millis.getAsLong();
     }
 
-    private Phase phase() {
-        LocalState state = store.get();
-        Deployment deployment = documents.current();
-        // The others must not wait for a member that cannot go on, because it does not serve or a plugin hangs.
-        boolean late = millis.getAsLong() - lastActive > 2 * deployment.trial().stepMillis();
-        boolean stalled = state.intent().open()
-                && change == null
-                && (late || !installation.stuck().isEmpty());
-        return setback.blocks() || stalled ? Phase.BLOCKED : state.phase(deployment);
-    }
-
-    private void report(String text) {
-        activity = text;
+    private void report(String activity) {
+        own.activity = activity;
         publish();
     }
 
-    private String obstacle(String problem) {
-        return Stream.of(
-                        documents.obstacle(), configurationProblem, installation.stuck(), change == null ? problem : "")
-                .filter(text -> !text.isEmpty())
-                .findFirst()
-                .orElse("");
-    }
-
     private void publish() {
-        LocalState state = store.get();
-        String obstacle = obstacle(setback.reason());
-        String shown = obstacle(setback.publicReason());
-        stuckInReturn &= !installation.stuck().isEmpty();
-        boolean holds = !optional && !(serves && configurationProblem.isEmpty());
-        List<String> required = optional ? List.of() : state.requiredFilters();
-        String reason = "the member does not run the cluster's deployment yet" + (shown.isEmpty() ? "" : ": " + shown);
-        installation.gate(holds ? reason : "", required, state.running().hasPlugins());
-        Phase phase = phase();
-        boolean awaitsQuorum = setback.awaitsQuorum() && obstacle("").isEmpty();
-        progress = new Progress(
-                documents.digest(),
-                documents.current().serial(),
-                state.outcome(),
-                state.failure(),
- phase,
-                obstacle.isEmpty() ? activity : obstacle,
-                holds,
-                state.joined(),
-                documents.refused(),
-                true,
-                trial.requests(),
-                stuckInReturn,
-                trial.isOpen(),
- phase == Phase.BLOCKED && !stuckInReturn && !awaitsQuorum);
+        own.publish(change != null, finishedTurn);
     }
 }

@@ -28,7 +28,7 @@ record Restart(LocalState state, String process) {
     }
 
     /** Writes the configurations that belong to the installed jars. */
-    void configure(Installation installation) throws DeployException {
+    void configure(ConfigurationAccess configurations) throws DeployException {
         LocalState.Intent intent = state.intent();
         if (intent.turn().process().equals(process)) {
             // An update has restarted only this bundle, and Config Admin has kept the configurations.
@@ -39,18 +39,18 @@ record Restart(LocalState state, String process) {
             all.putAll(intent.turn().fallback().configurations());
             if (!intent.target().engine().equals(state.running().engine())
                     && !intent.step().equals(LocalChange.CONFIGURE)) {
-                // Also configure the target's engine: if the store was already switched, that engine's bundle has
-                // stayed installed.
+                // The store may have been switched already. The new engine has then stayed installed, and needs its
+                // configuration too.
                 intent.target().configurations().forEach(all::putIfAbsent);
             }
         } else if (!intent.step().isEmpty() && !intent.step().equals(LocalChange.CONFIGURE)) {
-            // Release 1.1.0 began this change, and wrote all of the target's configurations in its first step.
+            // The stored state is of release 1.1.0, which wrote all of the target's configurations in its first step.
             all.putAll(intent.target().configurations());
         }
         Content content = new Content(List.of(), all, List.of(), "");
-        installation.configure(
-                content,
-                installation.unconfigured(content).stream()
+        configurations.write(
+ content,
+ configurations.outdated(content).stream()
                         .filter(all::containsKey)
                         .toList());
     }

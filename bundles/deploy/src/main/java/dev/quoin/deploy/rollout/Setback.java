@@ -17,7 +17,7 @@ final class Setback {
         /** A change has failed, and its repetition may restart the member. */
         CHANGE(300_000),
         /** A change has ended the process, and may do so again. The delay does not begin small. */
-        DEATH(30_000);
+        PROCESS_EXIT(30_000);
 
         private final long delayMax;
 
@@ -39,7 +39,7 @@ final class Setback {
         cause = kind;
         reason = text;
         blocks = true;
-        retryAt = now + (kind == Cause.DEATH ? kind.delayMax : delay);
+        retryAt = now + (kind == Cause.PROCESS_EXIT ? kind.delayMax : delay);
         delay = Math.min(2 * delay, kind.delayMax);
     }
 

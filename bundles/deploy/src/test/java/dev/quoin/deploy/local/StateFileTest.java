@@ -38,7 +38,7 @@ final class StateFileTest {
     }
 
     @Test
-    void aDamagedFileIsNotTakenForANewMembers() throws Exception {
+    void aDamagedFileIsNotMistakenForThatOfANewMember() throws Exception {
         Files.writeString(directory.resolve("state.json"), "{}");
         assertThatThrownBy(() -> new StateFile(directory, services)).hasMessageContaining("if it is damaged");
     }

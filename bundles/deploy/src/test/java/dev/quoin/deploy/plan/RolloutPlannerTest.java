@@ -77,6 +77,20 @@ final class RolloutPlannerTest {
                 .isEqualTo(new RolloutPlanner.Wait(RolloutPlanner.NO_QUORUM));
     }
 
+    @Test
+    void onlyAReportedFailureCountsTowardsUndoingARollback() {
+        assertThat(undoesRollbackBesideABlockedPeer(true)).isTrue();
+        assertThat(undoesRollbackBesideABlockedPeer(false)).isFalse();
+    }
+
+    private boolean undoesRollbackBesideABlockedPeer(boolean changeFailed) {
+        Progress blocked = new Progress(
+                DIGEST, 1, Outcome.ROLLING, "", Phase.BLOCKED, "", false, true, "", true, -1, false, false, changeFailed);
+        List<Peer> others =
+                List.of(new Peer("b", "b", false, Contact.FOLLOWS, blocked), following("c", Phase.PENDING, false));
+        return new RolloutPlanner(serving, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE).failureUndoesRollback();
+    }
+
     private static RolloutPlanner.Action next(Peer self, List<Peer> others) {
         return new RolloutPlanner(self, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE).next();
     }

@@ -23,7 +23,7 @@ import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.plan.Change;
 import dev.quoin.deploy.plan.Rollout;
-import dev.quoin.deploy.rollout.Installation;
+import dev.quoin.deploy.rollout.BundleAccess;
 import dev.quoin.deploy.rollout.Trust;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -129,7 +129,7 @@ final class DeployServiceTest {
         Files.writeString(
                 directory.resolve("m1/jars/" + JAR.sha256() + ".jar"), "other code", StandardOpenOption.APPEND);
         Change install = new Change(Change.Kind.INSTALL, "", List.of(JAR));
-        assertThatThrownBy(() -> member.installation.apply(install, Installation.Swap.NONE, false, progress -> {}))
+        assertThatThrownBy(() -> member.bundles.apply(install, BundleAccess.Swap.NONE, false, progress -> {}))
                 .hasMessageContaining("missing or damaged");
     }
 

@@ -26,8 +26,7 @@ import dev.quoin.deploy.format.Outcome;
 import dev.quoin.deploy.format.Progress;
 import dev.quoin.deploy.format.SignedDeployment;
 import dev.quoin.deploy.local.Configurations;
-import dev.quoin.deploy.local.FrameworkInstallation;
-import dev.quoin.deploy.local.GateRegistration;
+import dev.quoin.deploy.local.FrameworkBundles;
 import dev.quoin.deploy.local.Inspector;
 import dev.quoin.deploy.local.JarStore;
 import dev.quoin.deploy.local.Services;
@@ -166,7 +165,7 @@ final class StubCluster {
         final JarStore jars;
         final StateStore store;
         final MemberCluster access;
-        FrameworkInstallation installation;
+        FrameworkBundles bundles;
         Candidates candidates;
         DeployService service;
         /** What answers on the peer port, or null if nothing does. */
@@ -237,9 +236,8 @@ final class StubCluster {
                             call -> null));
             Configurations configurations = new Configurations(
                     stub(ConfigurationAdmin.class, Map.of("listConfigurations", call -> null)), context, services);
-            installation =
-                    new FrameworkInstallation(context, services, jars, configurations, new GateRegistration(context));
-            Inspector inspector = new Inspector(services, installation, configurations, store);
+            bundles = new FrameworkBundles(context, services, jars, configurations);
+            Inspector inspector = new Inspector(services, bundles, configurations, store);
             Documents documents = new Documents(store, access, trust);
             candidates = new Candidates(access, documents, trust, inspector, Runnable::run);
             pages = new PeerPages(services, () -> progress, store, jars, inspector, candidates, Runnable::run);

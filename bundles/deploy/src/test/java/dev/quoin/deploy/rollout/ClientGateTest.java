@@ -266,7 +266,7 @@ final class ClientGateTest {
     }
 
     @Test
-    void anUnverifiedDeploymentHoldsARestoredMemberForItsBundlesAlone() {
+    void aRestoredMemberHoldsItsClientsEvenIfTheUnverifiedDeploymentRequiresNoFilter() {
         cluster.publish(Content.EMPTY.withBundles(FIRST.bundles()), FIRST);
         cluster.settle();
         restoreWithAnotherKey("c");

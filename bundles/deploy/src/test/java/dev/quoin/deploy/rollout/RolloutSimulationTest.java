@@ -139,7 +139,7 @@ final class RolloutSimulationTest {
     }
 
     @Test
-    void theLeaderChangesLastAlsoWithoutSpaceForTheTurn() {
+    void theLeaderChangesLastEvenIfTheTurnCannotBeWrittenForLackOfSpace() {
         for (int seed = 0; seed < 8; seed++) {
             SimulatedCluster cluster = atFirst(seed, 3);
             cluster.add("z").learner = true;

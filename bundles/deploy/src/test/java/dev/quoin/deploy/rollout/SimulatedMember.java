@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A real {@link Reconciler} on a simulated disk, framework and network. The process can crash after every effect. */
-final class SimulatedMember implements StateStore, ClusterAccess, Installation {
+final class SimulatedMember implements StateStore, ClusterAccess, BundleAccess, ConfigurationAccess, MemberChecks, ClientGate {
     static final String SERVER = "dev.quoin.server";
     static final String ORIGINAL = Sha256.of("the distribution's server");
 
@@ -124,7 +124,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
                 starts++;
                 fallback.outstanding(inventory).forEach(change -> inventory = inventory.after(change));
                 process = new Reconciler(
-                        this, this, this, new Documents(this, this, cluster.trust), () -> cluster.now, optional);
+                        this, this, new Installation(this, this, this, this), new Documents(this, this, cluster.trust), () -> cluster.now, optional);
                 process.start();
             } else {
                 process.tick();
@@ -144,7 +144,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
         try {
             if (watching) {
                 watching = false;
-                process.reviewChange();
+                process.abandonIfOvertaken();
                 watching = true;
             }
         } catch (DeployException | IOException noQuorum) {
@@ -265,7 +265,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public Optional<String> problem(Inventory planned) {
+    public Optional<String> whyUnresolved(Inventory planned) {
         return Optional.empty();
     }
 
@@ -301,12 +301,12 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
         }
         effect(() -> {
             inventory = inventory.after(change);
-            write(swap.to(), swap.pids());
+            putConfigurations(swap.to(), swap.pids());
         });
     }
 
     @Override
-    public List<String> unconfigured(Content content) {
+    public List<String> outdated(Content content) {
         return Stream.concat(content.configurations().keySet().stream(), configurations.keySet().stream())
                 .distinct()
                 .sorted()
@@ -315,14 +315,14 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void configure(Content content, List<String> pids) throws DeployException {
+    public void write(Content content, List<String> pids) throws DeployException {
         if (lacksSecret) {
             throw new DeployException("a secret is missing");
         }
-        effect(() -> write(content, pids));
+        effect(() -> putConfigurations(content, pids));
     }
 
-    private void write(Content content, List<String> pids) {
+    private void putConfigurations(Content content, List<String> pids) {
         pids.forEach(pid -> configurations.compute(
                 pid, (key, old) -> content.configurations().get(pid)));
     }
@@ -335,7 +335,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public String process() {
+    public String processId() {
         return "run " + starts;
     }
 
@@ -345,7 +345,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void limit(Duration stepTimeout, BooleanSupplier condition) {
+    public void limitSteps(Duration stepTimeout, BooleanSupplier condition) {
         abandoned = condition;
     }
 
@@ -359,7 +359,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
 
     /** Each running bundle reads the PID of its name. */
     @Override
-    public Map<String, Set<String>> readers() {
+    public Map<String, Set<String>> configurationPids() {
         return inventory.bundles().keySet().stream()
                 .filter(name -> inventory.bundles().get(name).active())
                 .collect(Collectors.toMap(name -> name, Set::of));
@@ -378,12 +378,12 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void check(List<Sample> samples) {
+    public void checkSamples(List<Sample> samples) {
         assertThat(samples).isEmpty();
     }
 
     @Override
-    public long watch(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
+    public long runTrial(List<String> bundles, Duration time, Runnable release, Consumer<String> progress)
             throws DeployException {
         release.run();
         watched = bundles;
@@ -397,7 +397,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void recheck(List<String> excused) throws DeployException {
+    public void requireNoNewFailure(List<String> excused) throws DeployException {
         afterTurn.happen();
     }
 
@@ -409,17 +409,28 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void hold(List<String> bundles) {
+    public void holdFilters(List<String> bundles) {
         held = bundles;
     }
 
     @Override
-    public List<String> broken() {
+    public List<String> brokenBundles() {
         return List.of();
     }
 
     @Override
-    public void verify(Content content, List<String> excused) throws DeployException {
+    public boolean mayProvide(Artifact bundle) {
+        return false;
+    }
+
+    @Override
+    public void forgetTrial() {}
+
+    @Override
+    public void awaitServing() {}
+
+    @Override
+    public void awaitWorking(Content content, List<String> excused) throws DeployException {
         if (failsCheck && state.outcome() != Outcome.FAILED) {
             throw new DeployException("a component has failed");
         }
@@ -427,7 +438,7 @@ final class SimulatedMember implements StateStore, ClusterAccess, Installation {
     }
 
     @Override
-    public void gate(String reason, List<String> requiredFilters, boolean active) {
+    public void demand(String reason, List<String> requiredFilters, boolean active) {
         // After a failure, requests rightly wait for a required filter that the member installs again.
         assertThat(state.outcome() == Outcome.FAILED
                         || inventory.bundles().keySet().containsAll(requiredFilters))

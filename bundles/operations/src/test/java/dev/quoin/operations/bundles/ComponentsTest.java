@@ -23,9 +23,12 @@ final class ComponentsTest {
     private final ComponentDescriptionDTO description = new ComponentDescriptionDTO();
     private final ComponentConfigurationDTO configuration = new ComponentConfigurationDTO();
 
-    /** For a moment SCR says of a component that was just enabled that it has nothing of what it refers to. */
+    /**
+     * Just after a component is enabled, SCR lists all of its references as unsatisfied, even those whose services are registered.
+     * The component is not waiting for those.
+     */
     @Test
-    void whatIsOfferedAlreadyIsNotWaitedFor() {
+    void aComponentDoesNotWaitForAServiceThatIsRegisteredAndMatchesItsTarget() {
         unsatisfied("com.example.Offered", "com.example.Absent");
         assertThat(waitsFor(Set.of("com.example.Offered" + TARGET))).containsExactly("com.example.Absent");
         assertThat(waitsFor(Set.of("com.example.Offered(other=1)", "com.example.Absent" + TARGET)))
@@ -47,7 +50,7 @@ final class ComponentsTest {
         }
     }
 
-    /** @param offered interfaces, each with the target that finds its service */
+    /** @param offered the registered services, each as its interface followed by the target filter that it matches */
     private Set<String> waitsFor(Set<String> offered) {
         BundleContext context = answering(
                 BundleContext.class,

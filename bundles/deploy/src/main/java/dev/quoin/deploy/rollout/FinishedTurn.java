@@ -7,35 +7,36 @@ import dev.quoin.deploy.plan.RolloutPlanner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a member's trial that follows its turn, and lasts until all members have changed. No member completes the rollout while
- * another's trial is open, so a failure at the last moment is not overruled. One thread uses it.
+ * What remains of a member's turn until all members have changed: the new code is still on trial, and its failure still fails the
+ * rollout. No member completes the rollout while another is on trial, so a failure at the last moment is not overruled. One thread
+ * uses it.
  */
-final class MemberTrial {
-    /** Null after a restart. */
+final class FinishedTurn {
+    /** The change that the turn has made. It is null if there was none, or if this bundle has restarted since. */
     private final @Nullable LocalChange change;
 
-    private boolean open;
+    private boolean onTrial;
 
     /** Continues the trial of a change that is done, if it had one. */
-    MemberTrial(LocalChange change) {
+    FinishedTurn(LocalChange change) {
         this.change = change;
-        open = change.isOnTrial();
+        onTrial = change.isOnTrial();
     }
 
     /** Finds a trial that a restart has interrupted. The new code may have ended the process, so that trial fails. */
-    MemberTrial(LocalState state, Deployment deployment) {
+    FinishedTurn(LocalState state, Deployment deployment) {
         change = null;
-        open = state.outcome() == Outcome.ROLLING
+        onTrial = state.outcome() == Outcome.ROLLING
                 && !deployment.isReturn(state.outcome())
                 && state.hasReached(deployment);
     }
 
-    boolean isOpen() {
-        return open;
+    boolean isOnTrial() {
+        return onTrial;
     }
 
-    void end() {
-        open = false;
+    void endTrial() {
+        onTrial = false;
     }
 
     /** Returns the number of requests that the new code has seen in the member's turn, or -1 if it has had no trial. */
@@ -45,14 +46,15 @@ final class MemberTrial {
 
     /** Throws if the member no longer works. Without a quorum's answers it waits, since the rollout may have ended. */
     void review(RolloutPlanner planner) throws DeployException {
-        open &= planner.expected().contains(planner.self().id());
-        if (!open || !planner.hearsQuorum()) {
+        // Only the members that have checked the document can fail its rollout.
+        onTrial &= planner.expected().contains(planner.self().id());
+        if (!onTrial || !planner.hearsQuorum()) {
             return;
         } else if (change == null) {
             throw new DeployException("it restarted after its turn; the new code may have ended it, so see its log");
         }
         boolean last = planner.allHaveChanged();
         change.recheck(last);
-        open = !last;
+        onTrial = !last;
     }
 }
