@@ -138,11 +138,14 @@ public final class CallMemory implements AutoCloseable {
      * be waiting to charge its next message. Nor may an in-process caller, which already holds memory.
      */
     Outcome chargeDecoded(long more, Runnable granted) {
+        // An ordinary request is only a little larger when decoded. Up to 4 KiB and an eighth of its length, that is
+        // charged even if it does not fit, so that a request which was admitted once does not wait a second time.
         if (more <= MemoryBudget.SMALL_BYTES / 8 + length / 8) {
             messages.add(more);
             return Outcome.CHARGED;
         }
         boolean mayWait = kind.oneRequest() && !inProcess;
+        // A call that can wait may exceed its share only if it already holds at least half of what it needs.
         if ((!mayWait || more <= decodedBytes / 2) && messages.tryExtend(more)) {
             return Outcome.CHARGED;
         }

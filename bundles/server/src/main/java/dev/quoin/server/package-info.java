@@ -13,7 +13,7 @@
  *   <li>{@link MemberEvents} passes the events of Raft and of the applier on to the other parts.
  * </ol>
  *
- * <p>Requests enter through {@link BundleMember} from other bundles, and through {@link ClientRoutes} and
+ * <p>Requests enter through {@link BundleMember} from other bundles, and through {@link HealthRoutes} and
  * {@link PeerRoutes} over HTTP.
  *
  * <h2>Readiness</h2>

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One gRPC stream and the watchers on it. It creates them one at a time, as Go's client does: a creation response does not name
  * its request, and etcd's gRPC proxy does not answer in order. It ends with its last watcher.
+ *
+ * <p>A watcher is first in {@link #unsent}, then {@link #creating}, and then in {@link #created}. A <i>probe</i> is a request that
+ * no user has made: it asks whether the stream's member has fallen behind, as {@link StreamProgress} describes.
  */
 final class WatchStream {
     private static final int READ_AHEAD = 4;
@@ -39,8 +42,13 @@ final class WatchStream {
     final List<String> endpoints;
 
     private final WatchStreams streams;
+
+    /** The watchers that the server has confirmed, by the IDs that it gave them. */
     private final Map<Long, Watcher> created = new LinkedHashMap<>();
+
+    /** The watchers that wait until the creation before theirs is answered. */
     private final Set<Watcher> unsent = new LinkedHashSet<>();
+
     private final StreamProgress progress;
     private final DelayedTask progressOverdue;
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
@@ -53,10 +61,19 @@ final class WatchStream {
     WatchStream refusedBy;
 
     private Runnable onEnd = () -> {};
+
+    /** Whether a request to create a watcher is unanswered, even if {@link #creating} is null. */
     private boolean awaitsCreation;
+
+    /** Whether that request is a probe. */
     private boolean probing;
+
+    /** The number of such requests so far. Only the first is sure to have had the client's newest token. */
     private long creations;
+
+    /** How often the current progress request has been sent. */
     private int progressRepeats;
+
     private boolean ended;
 
     WatchStream(WatchStreams streams) {
@@ -189,11 +206,14 @@ final class WatchStream {
         return opened;
     }
 
+    /** Passes a response to the watchers that it concerns. One without a watch ID concerns the whole stream. */
     private void route(WatchResponse response) {
         boolean answersProbe = progress.received(response);
         boolean canceled = response.getCanceled() || response.getCompactRevision() != 0;
         Watcher watcher = created.get(response.getWatchId());
-        if (awaitsCreation && (response.getCreated() || (canceled && creations == 1))) {
+        // Before any watcher exists, a cancellation can only be the refusal of the first one, even without the flag "created".
+        boolean answersCreation = awaitsCreation && (response.getCreated() || (canceled && creations == 1));
+        if (answersCreation) {
             onCreation(response, canceled);
         } else if (watcher != null && canceled) {
             streams.canceled(this, watcher, response, false);
@@ -205,6 +225,7 @@ final class WatchStream {
         } else if (response.getWatchId() == Watcher.NO_ID && canceled) {
             List.copyOf(created.values()).forEach(each -> streams.canceled(this, each, response, false));
         } else if (answersProbe) {
+            // The probe may be older than a user's request for progress, so its answer does not serve that request.
             repeatProgressRequest();
         } else if (response.getWatchId() == Watcher.NO_ID) {
             progressOverdue.cancel();
@@ -229,6 +250,7 @@ final class WatchStream {
             }
             watcher.created(response);
         } else if (!refused) {
+            // Nobody wants this watcher: it was a probe, or its user has closed it in the meantime.
             cancel(response.getWatchId());
             // A server drops a progress request while a watcher starts in the future, as a probe does.
             repeatProgressRequest();
@@ -257,14 +279,15 @@ final class WatchStream {
 
     private void sendProgressRequest() {
         send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
+        // Another watcher on the stream can make the server drop the request, so it is repeated if no answer comes.
         if (size() > 1 && progressRepeats++ < PROGRESS_REPEATS_MAX) {
             progressOverdue.schedule(PROGRESS_NANOS);
         }
     }
 
     /**
-     * A server reports no progress while any watcher of the stream catches up or starts at a future revision. The latter have
-     * no history to lose, and so can move to another stream.
+     * A server reports no progress while any watcher of the stream catches up or starts at a future revision. One that starts in the
+     * future has no history to lose, so it moves to another stream, and the request is sent again.
      */
     private void onProgressOverdue() {
         streams.revisions.checkNow(revision -> {
@@ -280,6 +303,7 @@ final class WatchStream {
         return created.values().stream().filter(condition).toList();
     }
 
+    /** Closes the call, and hands the watchers back to {@link WatchStreams}, which resumes or fails them. */
     private void end(Status status) {
         if (ended) {
             return;

@@ -34,7 +34,13 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Registers the version, health and debug handlers. They stay registered, and report it, while the member is stopped. */
+/**
+ * Answers {@code /version}, {@code /health}, {@code /livez}, {@code /readyz} and {@code /debug/vars}. These pages must also tell why
+ * there is no member, so all references are optional, and this component outlives a restart of the member.
+ *
+ * <p>An application that embeds the member asks the same questions without HTTP. It shares only the JDK's types with this bundle, so
+ * it finds this service by its role, as a {@link Supplier} of the problems and as a {@link Callable} of the warnings.
+ */
 @Component(
         property = {
             "quoin.role=readiness",
@@ -49,7 +55,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.LISTENERS + "=metrics",
             HttpHandler.LISTENERS + "=peer"
         })
-public final class ClientRoutes
+public final class HealthRoutes
         implements HttpHandler, Supplier<CompletableFuture<List<Map.Entry<String, String>>>>, Callable<List<String>> {
 
     private final RelayedMeters meters = new RelayedMeters();
@@ -58,7 +64,7 @@ public final class ClientRoutes
 
     private volatile @Nullable MemberComponent member;
 
-    /** The versions of the member that was last unbound. */
+    /** The versions of the last member, with which {@code /version} answers while the member restarts. */
     private volatile Optional<Versions> lastVersions = Optional.empty();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
@@ -72,13 +78,13 @@ public final class ClientRoutes
     private volatile List<Map<String, Object>> unready = List.of();
 
     @Activate
-    public ClientRoutes() {
+    public HealthRoutes() {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, () -> waitingFor().map(Problem::text).orElse(""), meters);
         ready = new ProbeHandler(
                 source,
                 this::waitingFor,
-                this::absence,
+                this::bundlesProblem,
                 this::settingsProblems,
                 this::filters,
                 this::gateReason,
@@ -120,10 +126,11 @@ public final class ClientRoutes
         if (path.equals("/version") && !listener.equals("metrics")) {
             VersionHandler.handle(request, responder, versions(listener));
         } else if (listener.equals("peer")) {
+            // As in etcd, the peer port has only /version of these pages, and the metrics port only the probes.
             Responses.notFound(responder);
         } else if (path.equals("/debug/vars") && listener.equals("client")) {
             DebugVarsHandler.handle(
-                    request, responder, status().map(MemberStatus::running).map(ClientRoutes::raftStatus));
+                    request, responder, status().map(MemberStatus::running).map(HealthRoutes::raftStatus));
         } else if (ProbeHandler.handles(request)) {
             ready.handle(request, responder);
         } else if (path.equals("/health")) {
@@ -133,7 +140,7 @@ public final class ClientRoutes
         }
     }
 
-    /** Returns the code and the text of each problem of {@code /readyz} to the application that embeds the member, which shares only the JDK's types with it. */
+    /** Returns the code and the text of each problem of {@code /readyz} to the application that embeds the member. */
     @Override
     public CompletableFuture<List<Map.Entry<String, String>>> get() {
         return ready.readiness()
@@ -142,7 +149,7 @@ public final class ClientRoutes
                         .toList());
     }
 
-    /** Returns the warnings about the cluster's voters to the same application. */
+    /** Returns the warnings about the cluster's voters to the application that embeds the member. */
     @Override
     public List<String> call() {
         return status().map(MemberStatus::running)
@@ -151,7 +158,7 @@ public final class ClientRoutes
                 .orElse(List.of());
     }
 
-    /** Only {@code /version} waits, and only until the store is open. */
+    /** A probe must be answered at once. Only {@code /version} waits, until the store is open and tells the cluster version. */
     @Override
     public boolean waitsForMember(HttpRequest head) {
         return head.path().equals("/version") && versions(head.listener()).isEmpty();
@@ -188,8 +195,8 @@ public final class ClientRoutes
                 : step;
     }
 
-    /** Why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */
-    private String absence() {
+    /** Returns why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */
+    private String bundlesProblem() {
         Stream<String> reported = unready.stream().map(source -> String.valueOf(source.get(StatusSource.NOT_READY)));
         return Stream.concat(Stream.of(missingOrFailed()), reported)
                 .filter(reason -> !reason.isEmpty())
@@ -201,6 +208,7 @@ public final class ClientRoutes
         if (known == null) {
             return "";
         }
+        // While the member runs and lacks no bundle, the reason can only be that an optional bundle is being replaced.
         String missing = health().isPresent() && known.missing().isEmpty() ? "" : known.reason();
         return missing.isEmpty() ? String.join("; ", known.failedComponents()) : missing;
     }
