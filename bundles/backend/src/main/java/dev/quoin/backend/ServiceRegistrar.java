@@ -43,7 +43,9 @@ final class ServiceRegistrar {
     synchronized void start() {
         context.addBundleListener(listener);
         moves = context.registerService(
-                new String[] {Backends.class.getName(), EngineSwitch.class.getName()}, new BackendOperations(offer, active, this::missingEngine), null);
+                new String[] {Backends.class.getName(), EngineSwitch.class.getName()},
+                new BackendOperations(offer, active, this::missingEngine),
+                null);
     }
 
     /** The member will open its store in another directory. */

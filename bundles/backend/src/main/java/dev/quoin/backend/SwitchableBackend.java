@@ -35,7 +35,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class SwitchableBackend {
 
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.backend.ActiveBackend\"";
-    static final String MOVES = "objectClass:List<String>=\"dev.quoin.api.backend.Backends,dev.quoin.api.trial.EngineSwitch\"";
+    static final String MOVES =
+            "objectClass:List<String>=\"dev.quoin.api.backend.Backends,dev.quoin.api.trial.EngineSwitch\"";
 
     /** A member closes its store during a deactivation, which must end within five seconds. */
     private static final long CLOSE_MILLIS_MAX = 4_000;

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 final class DeployLoop {
     private static final Logger LOG = LoggerFactory.getLogger(DeployLoop.class);
 
-    // The pauses between two steps. Clients wait for the first step that succeeds, so that of a starting member is the shortest.
+    // The pauses between two steps. Clients wait for the first step that succeeds, so that of a starting member is the
+    // shortest.
     private static final long STARTING_MILLIS = 20;
     private static final long ROLLING_MILLIS = 200;
     private static final long IDLE_MILLIS = 500;

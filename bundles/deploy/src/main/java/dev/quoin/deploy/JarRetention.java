@@ -42,7 +42,8 @@ final class JarRetention {
                         Stream.of(deployment.content(), deployment.previous()), deployment.earlier().stream())
                 .toList();
         candidates.deleteUnusedJars(
-                Stream.concat(signed.stream(), Stream.of(state.undo().content())).toList());
+                Stream.concat(signed.stream(), Stream.of(state.undo().content()))
+                        .toList());
         if (fetchedSerial != deployment.serial()) {
             fetchedSerial = deployment.serial();
             fetch(signed);

@@ -1,9 +1,9 @@
 package dev.quoin.operations;
 
-import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.trial.CallCounter;
 import dev.quoin.operations.bundles.BundleDependencies;
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;

@@ -72,8 +72,7 @@ final class Prerequisites {
     /** A plugin that uses the member may serve a protocol of its own. */
     private static boolean mayBeAnApi(Bundle bundle) {
         return !InstalledBundles.isOurs(bundle)
-                && InstalledBundles.manifest(bundle).imports()
-                        .contains(Member.class.getPackageName());
+                && InstalledBundles.manifest(bundle).imports().contains(Member.class.getPackageName());
     }
 
     private static String missing(String pid) {

@@ -48,7 +48,8 @@ final class GogoCommandsTest {
         }
 
         @Override
-        public void listSettingsProblems(ListSettingsProblemsRequest request, StreamObserver<ListSettingsProblemsResponse> call) {
+        public void listSettingsProblems(
+                ListSettingsProblemsRequest request, StreamObserver<ListSettingsProblemsResponse> call) {
             call.onNext(ListSettingsProblemsResponse.getDefaultInstance());
             call.onCompleted();
         }
@@ -66,7 +67,8 @@ final class GogoCommandsTest {
         }
 
         @Override
-        public void listClusterProblems(ListClusterProblemsRequest request, StreamObserver<ListClusterProblemsResponse> call) {
+        public void listClusterProblems(
+                ListClusterProblemsRequest request, StreamObserver<ListClusterProblemsResponse> call) {
             call.onNext(ListClusterProblemsResponse.getDefaultInstance());
             call.onCompleted();
         }

@@ -20,7 +20,6 @@ import org.osgi.framework.wiring.FrameworkWiring;
 /** Resolves the bundles of a distribution in the framework that will run them. No bundle is started. */
 final class DistributionCheck {
     private static final long STOP_MILLIS_MAX = 10_000;
-    
 
     private DistributionCheck() {}
 
@@ -61,7 +60,10 @@ final class DistributionCheck {
     private static void requireResolved(List<Bundle> bundles, FrameworkWiring wiring) throws Refusal {
         BundleCheck check = BundleCheck.resolve(bundles, wiring);
         if (!check.passed()) {
-            throw new Refusal(Form.RAW, check.describe("\n") + (check.foundMissing() ? "\nAdd what is missing with --bundle or --features." : ""));
+            throw new Refusal(
+                    Form.RAW,
+                    check.describe("\n")
+                            + (check.foundMissing() ? "\nAdd what is missing with --bundle or --features." : ""));
         }
     }
 

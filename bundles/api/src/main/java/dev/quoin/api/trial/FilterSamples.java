@@ -8,7 +8,6 @@ import org.osgi.annotation.versioning.ProviderType;
 /** A service of {@code server} that takes sample requests through the request filters. It is thread-safe, and does not block. */
 @ProviderType
 public interface FilterSamples {
-    
 
     /**
      * Asks the filters about a request, and does not execute it.

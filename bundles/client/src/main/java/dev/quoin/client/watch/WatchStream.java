@@ -211,7 +211,8 @@ final class WatchStream {
         boolean answersProbe = progress.received(response);
         boolean canceled = response.getCanceled() || response.getCompactRevision() != 0;
         Watcher watcher = created.get(response.getWatchId());
-        // Before any watcher exists, a cancellation can only be the refusal of the first one, even without the flag "created".
+        // Before any watcher exists, a cancellation can only be the refusal of the first one, even without the flag
+        // "created".
         boolean answersCreation = awaitsCreation && (response.getCreated() || (canceled && creations == 1));
         if (answersCreation) {
             onCreation(response, canceled);

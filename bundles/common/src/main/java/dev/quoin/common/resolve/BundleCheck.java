@@ -70,7 +70,8 @@ public record BundleCheck(List<Unresolved> unresolved) {
                     .collect(Collectors.joining(separator));
         }
         return unresolved.stream()
-                        .map(one -> one.bundle().getSymbolicName() + " " + one.bundle().getVersion())
+                        .map(one -> one.bundle().getSymbolicName() + " "
+                                + one.bundle().getVersion())
                         .collect(Collectors.joining(", "))
                 + " cannot be resolved: two bundles have the same name, or their packages conflict";
     }
@@ -83,8 +84,7 @@ public record BundleCheck(List<Unresolved> unresolved) {
         boolean forAnotherRelease = missing.stream()
                 .flatMap(requirement -> packageOf(requirement).stream())
                 .anyMatch(name -> name.startsWith("dev.quoin.") && isExportedInAnyVersion(name, wiring));
-        return new Unresolved(
-                bundle, missing.stream().map(BundleCheck::label).toList(), forAnotherRelease);
+        return new Unresolved(bundle, missing.stream().map(BundleCheck::label).toList(), forAnotherRelease);
     }
 
     private static boolean isMandatory(BundleRequirement requirement) {

@@ -49,7 +49,17 @@ public record Deployment(
             Content previous,
             String previousEngine,
             List<String> members) {
-        this(format, purpose, cluster, serial, content, previous, previousEngine, members, TrialSettings.DEFAULT, List.of());
+        this(
+                format,
+                purpose,
+                cluster,
+                serial,
+                content,
+                previous,
+                previousEngine,
+                members,
+                TrialSettings.DEFAULT,
+                List.of());
     }
 
     /** Tells what the signature permits. */

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>If a plugin's exception quotes a secret of four or more characters, one of its lines, or the password of a URL in
  * it, the log and the commands show three asterisks instead.
  */
-public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services) implements ConfigurationAccess {
+public record Configurations(ConfigurationAdmin admin, BundleContext context, Services services)
+        implements ConfigurationAccess {
     /** The private property that marks a deployed configuration. */
     private static final String MARK = ".quoin.deploy";
     /** The prefix of the PID under which a local configuration waits while a deployed one takes its place. */
@@ -79,7 +80,8 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
 
     @Override
     public List<String> outdated(Content content) throws DeployException {
-        return Stream.concat(differing(content).stream(), obsolete(content).stream()).toList();
+        return Stream.concat(differing(content).stream(), obsolete(content).stream())
+                .toList();
     }
 
     @Override
@@ -172,8 +174,9 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             open(BARRIER).delete();
             services.await(delivered, services.stepTimeout);
         } catch (IOException e) {
-            String hanging =
-                    services.currentBundles().map(ManagedBundles::interruptPlugins).orElse("");
+            String hanging = services.currentBundles()
+                    .map(ManagedBundles::interruptPlugins)
+                    .orElse("");
             throw hanging.isEmpty() ? e : new IOException(hanging, e);
         } finally {
             registration.unregister();

@@ -221,7 +221,10 @@ public final class FrameworkBundles implements BundleAccess {
         CallCounter calls = new CallCounter(CallCounter.Kind.ENGINE, "");
         // The switch may have been planned while the member was starting, and did not know its engine yet.
         if (!inventory().engine().equals(engine)) {
-            runner.run(Change.of(Change.Kind.SWITCH, engine), managed -> managed.switchBackend(engine, trial, calls), progress);
+            runner.run(
+                    Change.of(Change.Kind.SWITCH, engine),
+                    managed -> managed.switchBackend(engine, trial, calls),
+                    progress);
         }
         return calls.requests();
     }

@@ -1,8 +1,8 @@
 package dev.quoin.deploy.local;
 
 import dev.quoin.api.deploy.ManagedBundles;
-import dev.quoin.api.server.FilterState;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.api.server.FilterState;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.trial.Trial;
 import dev.quoin.deploy.format.Content;

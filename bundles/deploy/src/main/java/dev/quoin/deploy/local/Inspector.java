@@ -22,9 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Compares the member with a deployment, and changes nothing. Thread-safe. */
-public record Inspector(
-        Services services, FrameworkBundles bundles, Configurations configurations, StateStore store) {
-    
+public record Inspector(Services services, FrameworkBundles bundles, Configurations configurations, StateStore store) {
 
     private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
 
@@ -35,8 +33,8 @@ public record Inspector(
         Content running = state.running();
         try {
             if (managed == null) {
-                throw new DeployException("the bundle operations is not running;"
-                        + " 'quoin bundles' on the member shows its state");
+                throw new DeployException(
+                        "the bundle operations is not running;" + " 'quoin bundles' on the member shows its state");
             }
             Inventory inventory = bundles.inventory(managed);
             Map<String, String> originals = new TreeMap<>();

@@ -113,7 +113,8 @@ final class ManifestResolver {
         }
         for (BundleCheck.Unresolved conflicting : check.unresolved()) {
             try {
-                // Only the failure of a start explains a conflict between providers. There is no code that it could run.
+                // Only the failure of a start explains a conflict between providers. There is no code that it could
+                // run.
                 conflicting.bundle().start();
             } catch (BundleException e) {
                 return Optional.of(String.valueOf(e.getMessage()));

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 /** Runs one change as an operation of the bundle {@code operations}, whose deadlines see to it that each operation ends. */
 record OperationRunner(Services services, JarStore jars) {
     private static final long CANCEL_POLL_MILLIS = 500;
-    
 
     /** Starts an operation. */
     interface Start {

@@ -28,8 +28,11 @@ record SampleCheck(BundleContext context, Services services) {
         if (filters == null) {
             throw new DeployException("cannot check the samples, because the member is not running");
         }
-        // A filter's exception does not reach the caller, so a trial of all plugins tells which one has failed, and how.
-        Trial trial = new Trial(services::counters, services.counters().stream().map(CallCounter::bundle).toList());
+        // A filter's exception does not reach the caller, so a trial of all plugins tells which one has failed, and
+        // how.
+        Trial trial = new Trial(
+                services::counters,
+                services.counters().stream().map(CallCounter::bundle).toList());
         try {
             Message request = request(sample);
             String method = request.getDescriptorForType().getName().replace("Request", "");

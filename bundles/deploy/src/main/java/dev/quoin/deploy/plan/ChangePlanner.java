@@ -87,7 +87,8 @@ public record ChangePlanner(Content target, Collection<String> managed) {
         for (Change change : outstanding(inventory)) {
             end = end.after(change);
         }
-        Optional<String> problem = end.bundles().equals(inventory.bundles()) ? Optional.empty() : resolver.whyUnresolved(end);
+        Optional<String> problem =
+                end.bundles().equals(inventory.bundles()) ? Optional.empty() : resolver.whyUnresolved(end);
         if (problem.isPresent()) {
             throw new DeployException(problem.orElseThrow());
         }

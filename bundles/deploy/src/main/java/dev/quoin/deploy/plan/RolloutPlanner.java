@@ -119,10 +119,7 @@ public record RolloutPlanner(
                 return Optional.of("waiting for a restart of " + other.name() + ", on which a plugin hangs");
             }
         }
-        Peer first = members()
-                .filter(this::hasWork)
-                .min(order())
-                .orElseThrow();
+        Peer first = members().filter(this::hasWork).min(order()).orElseThrow();
         if (!first.equals(self)) {
             return Optional.of("waiting for " + first.name());
         }
@@ -170,10 +167,7 @@ public record RolloutPlanner(
         Progress theirs = member.progress();
         boolean blocked = theirs.refused().equals(own.digest())
                 || (theirs.phase() == Phase.BLOCKED && theirs.digest().equals(own.digest()));
-        return member.follows()
-                && !blocked
-                
-                && !member.hasReached(own.digest(), own.outcome());
+        return member.follows() && !blocked && !member.hasReached(own.digest(), own.outcome());
     }
 
     /** A member that has checked the document and has only just stopped answering may be restarting for its change. */

@@ -25,10 +25,10 @@ public final class TurnWatch {
 
     /** The last answer of each member, since the document or its outcome last changed. */
     private final Map<String, Peer> heard = new HashMap<>();
+
     private final Map<String, Long> silentSince = new HashMap<>();
     private String digest = "";
     private boolean failed;
-    
 
     /** Takes the answers of one round of requests, at a time in milliseconds. */
     public Findings observe(Peer self, List<Peer> others, Rollout rollout, Deployment deployment, long now) {
@@ -36,7 +36,7 @@ public final class TurnWatch {
         if (!own.digest().equals(digest) || failed != (own.outcome() == Outcome.FAILED)) {
             digest = own.digest();
             failed = own.outcome() == Outcome.FAILED;
-            
+
             heard.clear();
             silentSince.clear();
         }
@@ -63,7 +63,7 @@ public final class TurnWatch {
         }
         // Silence cannot fail a return, because there is nothing further to go back to.
         boolean returning = deployment.isReturn(own.outcome());
-        
+
         return new Findings(
                 returning,
                 Set.copyOf(silentSince.keySet()),

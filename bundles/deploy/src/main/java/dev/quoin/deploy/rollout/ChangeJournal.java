@@ -49,7 +49,8 @@ record ChangeJournal(Deployment deployment, StateStore store, Installation insta
                 && state.outcome() == Outcome.ROLLING
                 && state.running().equals(deployment.previous());
         Undo undo = untouched ? new Undo(deployment.serial(), preserveInstalled(managed)) : state.undo();
-        List<String> broken = earlier.open() ? earlier.broken() : installation.checks().brokenBundles();
+        List<String> broken =
+                earlier.open() ? earlier.broken() : installation.checks().brokenBundles();
         boolean returning = deployment.isReturn(state.outcome());
         boolean decidesRollout = !returning
                 && state.outcome() == Outcome.ROLLING

@@ -30,8 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class Documents {
     private static final Logger LOG = LoggerFactory.getLogger(Documents.class);
 
-    
-
     /** A document with its outcome. */
     public record Known(SignedDeployment signed, Outcome outcome, String failure) {}
 
@@ -46,7 +44,6 @@ public final class Documents {
     /** Why the member's own copy is not to be trusted, or the empty string. The member then keeps what it runs, and changes nothing. */
     private volatile String unverified = "";
 
-    
     /** The value of the key if it was copied from another cluster of this name, or the empty string. */
     private volatile String copied = "";
 

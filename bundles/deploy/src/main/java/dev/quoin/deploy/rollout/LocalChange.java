@@ -132,7 +132,8 @@ final class LocalChange {
             configurations.write(target, due);
             return Result.CONTINUES;
         }
-        Change next = ChangePlanner.next(allowed(outstanding), inventory, bundles).orElse(null);
+        Change next =
+                ChangePlanner.next(allowed(outstanding), inventory, bundles).orElse(null);
         if (next == null) {
             return outstanding.isEmpty() && outdated.isEmpty() ? finish(intent) : Result.HELD_BACK;
         } else if (next.kind() == Change.Kind.SWITCH) {
@@ -142,7 +143,8 @@ final class LocalChange {
             List<String> pids = outdated.stream()
                     .filter(pid -> next.replaces() && readers.of(pid).contains(next.name()))
                     .toList();
-            holdFiltersOf(Stream.concat(restartedBy(next).stream(), readers.ofAny(pids).stream()).toList());
+            holdFiltersOf(Stream.concat(restartedBy(next).stream(), readers.ofAny(pids).stream())
+                    .toList());
             Content before = hasFailed() ? deployment.content() : store.get().running();
             changeBundles(next, new BundleAccess.Swap(pids, before, target), inventory);
         }
@@ -150,8 +152,8 @@ final class LocalChange {
     }
 
     /** Returns those of the outdated configurations that can be written or deleted before the next change of a bundle. */
-    private List<String> dueConfigurations(List<String> outdated, List<Change> outstanding, ConfigurationReaders readers)
-            throws DeployException {
+    private List<String> dueConfigurations(
+            List<String> outdated, List<Change> outstanding, ConfigurationReaders readers) throws DeployException {
         List<String> replaced =
                 outstanding.stream().filter(Change::replaces).map(Change::name).toList();
         List<String> due = new ArrayList<>();
@@ -159,8 +161,8 @@ final class LocalChange {
             // The old version of a bundle must never get the configuration that is meant for the new one.
             boolean awaitsReplacement = !Collections.disjoint(readers.of(pid), replaced);
             // A bundle that is to be removed still serves, and needs its configuration until then.
-            boolean deletedTooEarly =
-                    !outstanding.isEmpty() && !journal.intent().target().configurations().containsKey(pid);
+            boolean deletedTooEarly = !outstanding.isEmpty()
+                    && !journal.intent().target().configurations().containsKey(pid);
             if (!awaitsReplacement && !deletedTooEarly && mayChange(readers.of(pid))) {
                 due.add(pid);
             }
@@ -208,13 +210,16 @@ final class LocalChange {
         beginStep(change.describe());
         pluginsPassed = false;
         Intent intent = journal.intent();
-        boolean lacksPartOfTarget = !new ChangePlanner(intent.target(), List.of()).outstanding(inventory).isEmpty();
+        boolean lacksPartOfTarget = !new ChangePlanner(intent.target(), List.of())
+                .outstanding(inventory)
+                .isEmpty();
         if (change.kind() == Change.Kind.UNINSTALL && lacksPartOfTarget) {
             // The bundle goes before its successor is installed, and no request may pass in between.
             holdClients.accept(true);
         }
         try {
-            bundles.apply(change, swap, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
+            bundles.apply(
+                    change, swap, intent.attempts() > 1, detail -> progress.accept(change.describe() + ": " + detail));
         } catch (DeployException e) {
             if (!mayRetryStopped(change, inventory)) {
                 throw e;
@@ -316,7 +321,8 @@ final class LocalChange {
 
     private void releaseRequests() {
         gate.holdFilters(List.of());
-        // A member that is new, or is catching up with a complete rollout, serves only when it has the whole deployment.
+        // A member that is new, or is catching up with a complete rollout, serves only when it has the whole
+        // deployment.
         if (store.get().joined() && store.get().outcome() != Outcome.COMPLETE) {
             holdClients.accept(false);
         }

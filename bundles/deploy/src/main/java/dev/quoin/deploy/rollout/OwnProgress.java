@@ -38,7 +38,8 @@ final class OwnProgress {
     long lastActive;
 
     /** @param optional whether the member serves clients even if it lacks the deployment */
-    OwnProgress(StateStore store, Installation installation, Documents documents, LongSupplier millis, boolean optional) {
+    OwnProgress(
+            StateStore store, Installation installation, Documents documents, LongSupplier millis, boolean optional) {
         this.store = store;
         this.installation = installation;
         this.documents = documents;

@@ -156,7 +156,8 @@ public final class Reconciler {
             startAfresh();
             installation.gate().holdFilters(List.of());
         } else if (result == LocalChange.Result.HELD_BACK) {
-            // The cluster needs this member for its quorum, so it serves with the part of the return that it could make.
+            // The cluster needs this member for its quorum, so it serves with the part of the return that it could
+            // make.
             own.mayServe = true;
             block(
                     Setback.Cause.QUORUM,
@@ -293,7 +294,8 @@ public final class Reconciler {
         boolean complete = state.outcome() == Outcome.COMPLETE
                 || (view.rollout().outcome() == Outcome.COMPLETE
                         && view.rollout().digest().equals(progress().digest()));
-        if (state.mayServe(documents.current(), complete) && documents.obstacle().isEmpty()) {
+        if (state.mayServe(documents.current(), complete)
+                && documents.obstacle().isEmpty()) {
             if (!state.joined()) {
                 store.save(state.joining());
             }

@@ -49,8 +49,8 @@ record Restart(LocalState state, String process) {
         }
         Content content = new Content(List.of(), all, List.of(), "");
         configurations.write(
- content,
- configurations.outdated(content).stream()
+                content,
+                configurations.outdated(content).stream()
                         .filter(all::containsKey)
                         .toList());
     }

@@ -85,10 +85,24 @@ final class RolloutPlannerTest {
 
     private boolean undoesRollbackBesideABlockedPeer(boolean changeFailed) {
         Progress blocked = new Progress(
-                DIGEST, 1, Outcome.ROLLING, "", Phase.BLOCKED, "", false, true, "", true, -1, false, false, changeFailed);
+                DIGEST,
+                1,
+                Outcome.ROLLING,
+                "",
+                Phase.BLOCKED,
+                "",
+                false,
+                true,
+                "",
+                true,
+                -1,
+                false,
+                false,
+                changeFailed);
         List<Peer> others =
                 List.of(new Peer("b", "b", false, Contact.FOLLOWS, blocked), following("c", Phase.PENDING, false));
-        return new RolloutPlanner(serving, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE).failureUndoesRollback();
+        return new RolloutPlanner(serving, others, "b", ALL, turnOf(""), TurnWatch.Findings.NONE)
+                .failureUndoesRollback();
     }
 
     private static RolloutPlanner.Action next(Peer self, List<Peer> others) {
@@ -119,6 +133,20 @@ final class RolloutPlannerTest {
                 id,
                 false,
                 Contact.FOLLOWS,
-                new Progress(DIGEST, 1, Outcome.ROLLING, "", phase, "", holdsClients, true, "", true, -1, false, false, false));
+                new Progress(
+                        DIGEST,
+                        1,
+                        Outcome.ROLLING,
+                        "",
+                        phase,
+                        "",
+                        holdsClients,
+                        true,
+                        "",
+                        true,
+                        -1,
+                        false,
+                        false,
+                        false));
     }
 }

@@ -224,7 +224,20 @@ final class StubCluster {
         private void start(Progress.Phase phase) throws DeployException {
             SignedDeployment signed = store.get().signed();
             Progress progress = new Progress(
-                    signed.digest(), signed.read().serial(), store.get().outcome(), "", phase, "", false, true, "", true, -1, false, false, false);
+                    signed.digest(),
+                    signed.read().serial(),
+                    store.get().outcome(),
+                    "",
+                    phase,
+                    "",
+                    false,
+                    true,
+                    "",
+                    true,
+                    -1,
+                    false,
+                    false,
+                    false);
             BundleContext context = stub(
                     BundleContext.class,
                     Map.of(

@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A real {@link Reconciler} on a simulated disk, framework and network. The process can crash after every effect. */
-final class SimulatedMember implements StateStore, ClusterAccess, BundleAccess, ConfigurationAccess, MemberChecks, ClientGate {
+final class SimulatedMember
+        implements StateStore, ClusterAccess, BundleAccess, ConfigurationAccess, MemberChecks, ClientGate {
     static final String SERVER = "dev.quoin.server";
     static final String ORIGINAL = Sha256.of("the distribution's server");
 
@@ -124,7 +125,12 @@ final class SimulatedMember implements StateStore, ClusterAccess, BundleAccess, 
                 starts++;
                 fallback.outstanding(inventory).forEach(change -> inventory = inventory.after(change));
                 process = new Reconciler(
-                        this, this, new Installation(this, this, this, this), new Documents(this, this, cluster.trust), () -> cluster.now, optional);
+                        this,
+                        this,
+                        new Installation(this, this, this, this),
+                        new Documents(this, this, cluster.trust),
+                        () -> cluster.now,
+                        optional);
                 process.start();
             } else {
                 process.tick();

@@ -69,14 +69,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> observer) {
         ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder();
-        
-            List<String> updated = operations.bundles(false).stream()
-                    .filter(BundleState::updated)
-                    .map(BundleState::name)
-                    .toList();
-            operations.providers()
-                    .forEach(provider ->
-                            response.addProviders(Messages.provider(provider, updated.contains(provider.bundle()))));
+
+        List<String> updated = operations.bundles(false).stream()
+                .filter(BundleState::updated)
+                .map(BundleState::name)
+                .toList();
+        operations
+                .providers()
+                .forEach(provider ->
+                        response.addProviders(Messages.provider(provider, updated.contains(provider.bundle()))));
         answer(observer, response.build());
     }
 

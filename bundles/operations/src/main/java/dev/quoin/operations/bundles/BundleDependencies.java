@@ -106,8 +106,7 @@ public final class BundleDependencies {
     /** Returns whether a bundle may provide one of these engines. The empty name stands for an unknown engine. */
     public static boolean mayOfferEngine(Bundle bundle, List<String> engines) {
         if (engines.contains("")) {
-            return InstalledBundles.manifest(bundle).imports()
-                    .contains("dev.quoin.api.backend");
+            return InstalledBundles.manifest(bundle).imports().contains("dev.quoin.api.backend");
         }
         return services(bundle)
                 .filter(service -> List.of((String[]) service.getProperty(Constants.OBJECTCLASS))

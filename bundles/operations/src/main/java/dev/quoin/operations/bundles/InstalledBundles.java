@@ -87,8 +87,7 @@ public final class InstalledBundles {
 
     /** Whether a third party's bundle uses Quoin's API or client, and not only a library that Quoin packages. */
     public static boolean isPlugin(Bundle bundle) {
-        return !isOurs(bundle)
-                && manifest(bundle).imports().stream().anyMatch(name -> name.startsWith(PREFIX));
+        return !isOurs(bundle) && manifest(bundle).imports().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
     public static BundleManifest manifest(Bundle bundle) {

@@ -32,7 +32,7 @@ record Baseline(
         Set<String> offered,
         Readiness.Goal member,
         boolean deployed,
- boolean removal) {
+        boolean removal) {
 
     /**
      * Returns the baseline of a change that takes something back. It demands only that Quoin's other bundles work as before: what

@@ -73,8 +73,8 @@ public final class BundleInstall {
                 providerChange.run(
                         operation,
                         installed,
- false,
- () -> start(installed),
+                        false,
+                        () -> start(installed),
                         () -> finish(operation, jars, installed),
                         () -> installed.forEach(this::rollBack));
             } else {

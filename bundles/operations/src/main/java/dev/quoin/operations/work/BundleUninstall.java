@@ -70,17 +70,15 @@ public final class BundleUninstall {
     private void removeProvider(RunningOperation operation, Bundle target) throws OperationException {
         boolean ran = target.getState() == Bundle.ACTIVE;
         try {
-            providerChange.run(operation, List.of(target), true, () -> StartStop.haltAnyway(target), () -> remove(target), () -> {
-                if (ran) {
-                    StartStop.start(target, "");
-                }
-            });
+            providerChange.run(
+                    operation, List.of(target), true, () -> StartStop.haltAnyway(target), () -> remove(target), () -> {
+                        if (ran) {
+                            StartStop.start(target, "");
+                        }
+                    });
         } catch (OperationException e) {
             throw new OperationException(
-                    InstalledBundles.name(target) + " stays installed: "
-                            + e.reason(),
-                    e.advice(),
-                    e);
+                    InstalledBundles.name(target) + " stays installed: " + e.reason(), e.advice(), e);
         }
     }
 
@@ -116,8 +114,8 @@ public final class BundleUninstall {
         }
         // Only a serving member shows what it is bound to: a stopped engine may still hold the store.
         boolean serving = readiness.isReady() && !active.isEmpty();
-        boolean mayBeEngine = InstalledBundles.manifest(target).imports()
-                .contains(BackendFactory.class.getPackageName());
+        boolean mayBeEngine =
+                InstalledBundles.manifest(target).imports().contains(BackendFactory.class.getPackageName());
         if (!serving && (mayBeEngine || InstalledBundles.isOurs(target))) {
             throw new OperationException(
                     "the member is not serving, and may need " + name + " to start",

@@ -24,8 +24,8 @@ public record ProviderChange(UpdateContext context) {
     void run(
             RunningOperation operation,
             List<Bundle> bundles,
- boolean removes,
- SafeCaller.Task change,
+            boolean removes,
+            SafeCaller.Task change,
             SafeCaller.Task finish,
             SafeCaller.Task undo)
             throws OperationException {
@@ -34,7 +34,7 @@ public record ProviderChange(UpdateContext context) {
         Baseline before = context.check()
                 .baseline(List.of(), List.of(), readiness.goal(), operation.policy())
                 .ofQuoinWithout(bundles, context.framework())
-.forRemoval(removes);
+                .forRemoval(removes);
         FailureHandler failureHandler = FailureHandler.begin(context.framework(), readiness);
         ChangeNotice notice = ChangeNotice.of(
                 context.framework(),

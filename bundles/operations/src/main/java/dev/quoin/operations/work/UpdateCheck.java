@@ -110,7 +110,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
             calls.deadlines().requireMet();
             awaitAsBefore(before, orShutdown(failure));
             runTrial(
- bundles.list(true).stream()
+                    bundles.list(true).stream()
                             .filter(bundle -> before.restarted().contains(bundle.getBundleId()))
                             .toList(),
                     before.deployed());
@@ -131,7 +131,9 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         calls.deadlines().requireMet();
         String reason = failure.get();
         if (!reason.isEmpty()) {
-            throw new OperationException("the member fails " + before.withOrWithoutIt() + ": " + reason, "See the member's log for details.");
+            throw new OperationException(
+                    "the member fails " + before.withOrWithoutIt() + ": " + reason,
+                    "See the member's log for details.");
         }
     }
 
@@ -164,7 +166,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         String reason = readiness.await(before.member(), failure);
         if (reason != null) {
             throw new OperationException(
-                    "the member fails to start " + before.withOrWithoutIt() + ": " + reason, "See the member's log for details.");
+                    "the member fails to start " + before.withOrWithoutIt() + ": " + reason,
+                    "See the member's log for details.");
         }
         settle(
                 before,
@@ -174,7 +177,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         Optional<String> closed = awaitPorts(before, failure);
         if (closed.isPresent()) {
             throw new OperationException(
-                    "the ports do not open " + before.withOrWithoutIt() + ": " + closed.orElseThrow(), "See the member's log for details.");
+                    "the ports do not open " + before.withOrWithoutIt() + ": " + closed.orElseThrow(),
+                    "See the member's log for details.");
         }
     }
 
@@ -200,7 +204,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     void verifyStarted(Collection<Bundle> started) throws OperationException {
         calls.deadlines().requireMet();
         Set<Long> ids = ids(started);
-        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE, false, false);
+        Baseline none =
+                new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE, false, false);
         new UpdateCheck(bundles, bundle -> false, states, readiness, ports, calls).settle(none, type -> true);
         calls.deadlines().requireMet();
         refuseShutdown();
@@ -218,7 +223,8 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         if (deployed || changed.stream().anyMatch(InstalledBundles::isOurs)) {
             return;
         }
-        String failure = new Trial(calls, changed.stream().map(InstalledBundles::name).toList()).runUntilQuiet();
+        String failure =
+                new Trial(calls, changed.stream().map(InstalledBundles::name).toList()).runUntilQuiet();
         if (!failure.isEmpty()) {
             throw new OperationException(failure, "See the member's log for details.");
         }

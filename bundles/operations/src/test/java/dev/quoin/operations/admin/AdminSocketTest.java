@@ -87,7 +87,8 @@ final class AdminSocketTest {
             try (AdminSocket second = new AdminSocket(data, operations(), questions)) {
                 second.open();
             }
-            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME))).isFalse();
+            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME)))
+                    .isFalse();
             assertThat(data.toFile().list()).containsExactly(AdminSocketAddress.NAME);
             assertListens(data);
         }
@@ -102,7 +103,8 @@ final class AdminSocketTest {
                 AdminSocket next = new AdminSocket(data, operations(), questions)) {
             stranger.bind(UnixDomainSocketAddress.of(target));
             next.open();
-            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME))).isFalse();
+            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketAddress.NAME)))
+                    .isFalse();
             assertListens(data);
         }
         assertThat(target).exists();

@@ -82,8 +82,8 @@ final class StatusCommand implements Callable<Integer> {
     /** The providers that are not Quoin's own. */
     private static List<Provider> providers(AdminGrpc.AdminBlockingStub stub) {
         return stub.listProviders(ListProvidersRequest.getDefaultInstance()).getProvidersList().stream()
-                        .filter(provider -> !provider.getOwn())
-                        .toList();
+                .filter(provider -> !provider.getOwn())
+                .toList();
     }
 
     private static String json(Report report) {

@@ -16,7 +16,7 @@ import java.util.zip.ZipInputStream;
 /** Finds the packages that a bundle's classes use, and that it neither imports nor contains. Such a bundle starts, and fails later. */
 public final class MissingImports {
     private static final int CLASS_BYTES_MAX = 16 << 20;
-    
+
     private static final int SHOWN_MAX = 10;
 
     private final UsedPackages used = new UsedPackages();
@@ -54,7 +54,8 @@ public final class MissingImports {
     private List<String> warnings(String jar, BundleManifest manifest) {
         List<String> all = used.users.entrySet().stream()
                 .filter(use -> !contained.contains(use.getKey())
-                        && !use.getKey().startsWith("java.") && !manifest.mayImport(use.getKey()))
+                        && !use.getKey().startsWith("java.")
+                        && !manifest.mayImport(use.getKey()))
                 .map(use -> jar + " neither imports nor contains the package " + use.getKey() + ", which "
                         + use.getValue() + " uses; add it to Import-Package")
                 .toList();

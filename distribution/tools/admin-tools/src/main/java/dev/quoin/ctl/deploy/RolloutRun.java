@@ -92,7 +92,7 @@ final class RolloutRun {
             sayNotes(report);
             return;
         }
-        
+
         Deployment deployment = next.applying(content, file.trial());
         if (terminal != null && !options.dryRun) {
             confirmDrops(inForce, content, terminal);
@@ -319,8 +319,7 @@ final class RolloutRun {
 
     private void sayRequests(ClusterReport report, TrialSettings trial) {
         List<Peer> tried = report.members().stream()
-                .filter(member ->
-                         member.progress().requests() >= 0)
+                .filter(member -> member.progress().requests() >= 0)
                 .toList();
         long requests =
                 tried.stream().mapToLong(member -> member.progress().requests()).sum();

@@ -24,8 +24,7 @@ record StatusText(ClusterReport report) {
     static String state(Peer member) {
         Progress progress = member.progress();
         return switch (member.contact()) {
-            case UNMANAGED ->
-                "does not follow deployments (it is etcd, or has no --deploy-public-keys)";
+            case UNMANAGED -> "does not follow deployments (it is etcd, or has no --deploy-public-keys)";
             case SUSPECT, DOWN -> progress.equals(Progress.NONE) ? "does not answer" : "has no leader, or is starting";
             case FOLLOWS ->
                 progress.state()

@@ -101,7 +101,8 @@ final class NextDeploymentTest {
         NextDeployment next = after(CURRENT, other, Outcome.COMPLETE, ClusterReport.Verified.NO);
 
         assertThatThrownBy(next::rollingBack).hasMessageContaining("cannot be verified");
-        assertThatThrownBy(() -> next.applying(FIRST, TrialSettings.DEFAULT)).hasMessageContaining("cannot be verified");
+        assertThatThrownBy(() -> next.applying(FIRST, TrialSettings.DEFAULT))
+                .hasMessageContaining("cannot be verified");
         assertThat(Json.write(next.applying(SECOND, TrialSettings.DEFAULT))).doesNotContain("first");
         assertThat(after(CURRENT, own, Outcome.COMPLETE, ClusterReport.Verified.NO)
                         .rollingBack()

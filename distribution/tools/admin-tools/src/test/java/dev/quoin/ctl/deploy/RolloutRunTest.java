@@ -204,7 +204,21 @@ final class RolloutRunTest {
                 "m",
                 false,
                 Peer.Contact.FOLLOWS,
-                new Progress(signed.digest(), 1, outcome, "", Progress.Phase.DONE, "", false, true, "", true, -1, false, false, false)));
+                new Progress(
+                        signed.digest(),
+                        1,
+                        outcome,
+                        "",
+                        Progress.Phase.DONE,
+                        "",
+                        false,
+                        true,
+                        "",
+                        true,
+                        -1,
+                        false,
+                        false,
+                        false)));
         Inspection inspection = new Inspection("mvstore", Map.of(), List.of(), List.of(), List.of());
         return new ClusterReport(
                 "c", signed, outcome, "", "", members, Map.of("m", inspection), ClusterReport.Verified.YES, clientUrls);
