@@ -139,9 +139,12 @@ public final class BundleRefresh
 
     /** The next start of the process starts them too, and would fail for one that does not resolve. */
     private void requireResolved(List<Bundle> stopped) throws BundleException {
-        BundleCheck check = BundleCheck.resolve(stopped, wiring);
-        if (!check.passed()) {
-            throw new BundleException("a stopped bundle would have unresolved imports: " + check.describe("; "));
+        for (Bundle bundle : stopped) {
+            BundleCheck check = BundleCheck.resolve(List.of(bundle), wiring);
+            if (!check.passed()) {
+                throw new BundleException(bundle.getSymbolicName()
+                        + ", which is stopped, would have unresolved imports: " + check.describe("; "));
+            }
         }
     }
 
