@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Program;
-import dev.quoin.itests.support.QuoinRelease;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,27 +15,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster in the middle of an upgrade from release 1.1.0, with that release's command and with this one's. */
+/** A cluster in the middle of an upgrade from the last release, with that release's command and with this one's. */
 @Tag("long")
 final class DeployLastReleaseTest {
-    private static final Path EARLIER = Path.of(
-                    System.getProperty("quoin.earlier", "../compat/target/releases/" + "2ebcd068"))
-            .toAbsolutePath();
+    private final Path earlier = LastRelease.home();
 
     @Test
     void deploysFailsAndRollsBack(@TempDir Path directory) throws IOException {
-        assertThat(EARLIER)
-                .as("run itests/compat/releases/build %s", "2ebcd068")
-                .isDirectory();
         Deployer deployer = new Deployer(directory.resolve("operator"));
         BadBundle bundle = new BadBundle(directory, deployer);
         try (Cluster cluster = Members.startThree(
-                directory, member -> deployer.trustedBy(member).program(EARLIER.resolve("bin/etcd")))) {
+                directory, member -> deployer.trustedBy(member).program(earlier.resolve("bin/etcd")))) {
             Server upgraded = cluster.member(0);
             String throughNew = "--endpoints=" + upgraded.endpoint();
             String throughOld = "--endpoints=" + cluster.member(1).endpoint();
             Program.output(
-                    EARLIER.resolve("bin/quoin"),
+                    earlier.resolve("bin/quoin"),
                     "deploy",
                     "apply",
                     bundle.file(1, "", ""),
@@ -50,10 +45,10 @@ final class DeployLastReleaseTest {
             requireOnAll(cluster, 1);
             deployer.succeeds("apply", bundle.file(3, "", samples), throughOld);
             requireOnAll(cluster, 3);
-            Program.output(EARLIER.resolve("bin/quoin"), "deploy", "rollback", deployer.signingKey(), throughNew);
+            Program.output(earlier.resolve("bin/quoin"), "deploy", "rollback", deployer.signingKey(), throughNew);
             requireOnAll(cluster, 1);
 
-            upgraded.program(EARLIER.resolve("bin/etcd")).restart();
+            upgraded.program(earlier.resolve("bin/etcd")).restart();
             deployer.succeeds("rollback", throughNew);
             requireOnAll(cluster, 3);
         }
