@@ -54,8 +54,8 @@ final class Verification {
     private void check(Map<Object, Object> argument) throws BundleException {
         ServiceReference<?> reference =
                 NamedService.find(context, BiFunction.class.getName(), CHECK).orElse(null);
-        if (reference == null || baseline.isEmpty()) {
-            // An older version of operations is involved.
+        if (reference == null) {
+            // A rollback has not brought the bundle operations back, which is no reason to end a member that serves.
             if (served) {
                 serving.await();
             }

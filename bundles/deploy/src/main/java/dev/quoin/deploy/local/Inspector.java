@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 
 /** Compares the member with a deployment, and changes nothing. Thread-safe. */
 public record Inspector(Services services, FrameworkBundles bundles, Configurations configurations, StateStore store) {
-
     private static final String HOSTED = "its host manages the bundles, so the deployment's bundles are not installed";
 
     /** Returns how the member differs from the content that it last reached. It does not wait for an operation to end. */
@@ -34,7 +33,7 @@ public record Inspector(Services services, FrameworkBundles bundles, Configurati
         try {
             if (managed == null) {
                 throw new DeployException(
-                        "the bundle operations is not running;" + " 'quoin bundles' on the member shows its state");
+                        "the bundle operations is not running; 'quoin bundles' on the member shows its state");
             }
             Inventory inventory = bundles.inventory(managed);
             Map<String, String> originals = new TreeMap<>();
