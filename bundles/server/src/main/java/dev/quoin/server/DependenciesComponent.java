@@ -51,12 +51,10 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
- * Active while all services that a member needs are registered. The bundle {@code operations}, also of an earlier release, stops
- * the member by disabling the component of this name. {@link ProvidersComponent} restarts it when a core service has a better provider.
+ * Active while all services that a member needs are registered. The bundle {@code operations} stops
+ * the member by disabling this component, which it finds by the class's name. {@link ProvidersComponent} restarts it when a core service has a better provider.
  */
-@Component(
-        name = "dev.quoin.server.AssembledParts",
-        service = {DependenciesComponent.class, CallCounters.class, FilterSamples.class})
+@Component(service = {DependenciesComponent.class, CallCounters.class, FilterSamples.class})
 public final class DependenciesComponent implements CallCounters, FilterSamples {
 
     private final RelayedMeters meters = new RelayedMeters();

@@ -27,8 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 final class HistoriesScenarioTest extends BackupFixture {
-    private static final String RELEASE_1_3 = "0c34067b";
-    private static final String CRDS = "distribution/tools/operator/src/main/kubernetes/crds/";
     private static final int MAX_BACKUPS = 2;
 
     private enum Act {
@@ -40,7 +38,6 @@ final class HistoriesScenarioTest extends BackupFixture {
         ACCEPT_CLUSTER,
         RESTORE,
         REPLACE_RESTORE,
-        INSTALL_OLD_CRDS,
         RESTART_OPERATOR
     }
 
@@ -60,7 +57,6 @@ final class HistoriesScenarioTest extends BackupFixture {
     private String lastBackup = "";
     private String accepted = "";
     private int edits;
-    private boolean oldCrds;
 
     @Test
     void theLastBackupOfEachHistoryStaysAndNoIdRestoresTwice() throws IOException {
@@ -97,8 +93,6 @@ final class HistoriesScenarioTest extends BackupFixture {
                     .containsAll(lastOfEachHistory)
                     .contains(lastBackup);
         }
-        installCrds(false);
-        backUp("apply");
         assertThat(kubectl("get", "etcdbackup/seeded", "-o", "jsonpath={.status.held[*]}")
                         .split(" "))
                 .as("the holds after " + history())
@@ -178,12 +172,9 @@ final class HistoriesScenarioTest extends BackupFixture {
             case ACCEPT_CLUSTER -> accepted = Long.toHexString(clusterId);
             case RESTORE -> restoreAnyFile();
             case REPLACE_RESTORE -> {
-                withIds(() -> {
-                    submit("replace", "EtcdRestore", anyOf(restores));
-                    awaitEndOfRestore();
-                });
+                submit("replace", "EtcdRestore", anyOf(restores));
+                awaitEndOfRestore();
             }
-            case INSTALL_OLD_CRDS -> installCrds(true);
             case RESTART_OPERATOR -> {
                 kubectl("delete", "pods", "-l", "app=etcd-operator");
                 KUBERNETES.awaitOperator(NAMESPACE);
@@ -195,20 +186,16 @@ final class HistoriesScenarioTest extends BackupFixture {
     private void restoreAnyFile() {
         String spec = "id: restore-" + done.size() + ", etcdCluster: {name: seeded}, backupStorageType: S3, "
                 + file(anyOf(files()));
-        withIds(() -> {
-            recreateRestore(spec);
-            awaitPhase("etcdrestore/seeded", "Succeeded");
-        });
+        recreateRestore(spec);
+        awaitPhase("etcdrestore/seeded", "Succeeded");
         restores.add(spec);
     }
 
     /** As a GitOps tool does. A restore that ran would change the cluster's ID. */
     private void repeatARestore() {
         if (!restores.isEmpty()) {
-            withIds(() -> {
-                recreateRestore(anyOf(restores));
-                awaitEndOfRestore();
-            });
+            recreateRestore(anyOf(restores));
+            awaitEndOfRestore();
             cluster.awaitSteady(1);
         }
     }
@@ -221,26 +208,6 @@ final class HistoriesScenarioTest extends BackupFixture {
     private static void awaitEndOfRestore() {
         eventually("the restore's end")
                 .until(() -> status("etcdrestore/seeded", "phase").matches("Succeeded|Failed"));
-    }
-
-    /** Under the CRDs of 1.3.0, kubectl refuses a restore with an ID. */
-    private void withIds(Runnable step) {
-        boolean wereOld = oldCrds;
-        installCrds(false);
-        step.run();
-        installCrds(wereOld);
-    }
-
-    private void installCrds(boolean old) {
-        if (old != oldCrds) {
-            for (String file : List.of("etcdclusters.yaml", "etcdbackups.yaml", "etcdrestores.yaml")) {
-                String yaml = old
-                        ? KUBERNETES.run("git", "show", RELEASE_1_3 + ":" + CRDS + file)
-                        : KUBERNETES.run("cat", "../../" + CRDS + file);
-                KUBERNETES.apply(NAMESPACE, yaml);
-            }
-            oldCrds = old;
-        }
     }
 
     /** Returns the ID of the cluster that has taken the write. */

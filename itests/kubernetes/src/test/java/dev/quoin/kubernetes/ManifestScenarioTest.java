@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** A person replaces, orphans and edits a cluster's manifest, and leaves its CRDs behind. Neither data nor clients suffer. */
 @Tag("long")
 final class ManifestScenarioTest extends BackupFixture {
-    private static final String RELEASE_1_3_0 = "0c34067b";
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** The long election timeout keeps a busy machine from failing requests by elections. */
@@ -97,10 +96,8 @@ final class ManifestScenarioTest extends BackupFixture {
         String metrics =
                 "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
         assertThat(KUBERNETES.events(NAMESPACE, "etcd-operator")).noneMatch(event -> event.startsWith("OutdatedCRDs"));
-        for (String plural : List.of("etcdbackups", "etcdrestores")) {
-            String file = "distribution/tools/operator/src/main/kubernetes/crds/" + plural + ".yaml";
-            KUBERNETES.apply(NAMESPACE, KUBERNETES.run("git", "show", RELEASE_1_3_0 + ":" + file));
-        }
+        removeFromCrd("etcdbackups", "status", "held");
+        removeFromCrd("etcdrestores", "spec", "id");
         eventually("the event")
                 .untilAsserted(() -> assertThat(KUBERNETES.events(NAMESPACE, "etcd-operator"))
                         .anySatisfy(event -> assertThat(event)
@@ -109,12 +106,19 @@ final class ManifestScenarioTest extends BackupFixture {
         assertThat(KUBERNETES.log(KUBERNETES.awaitOperator(NAMESPACE), "etcd-operator"))
                 .contains("OutdatedCRDs");
         eventually("the metric").until(() -> Http.get(metrics), page -> outdated(page) == 2);
-        restore("");
-        eventually("the refusal").until(() -> status("etcdrestore/r", "reason").contains("the installed CRD drops"));
 
         Path crds = Programs.MANIFESTS.resolve("crds");
         kubectl("apply", "-f", crds.toString());
         eventually("the metric's end").until(() -> Http.get(metrics), page -> outdated(page) == 0);
+    }
+
+    private static void removeFromCrd(String plural, String section, String field) {
+        String path = "/spec/versions/0/schema/openAPIV3Schema/properties/" + section + "/properties/" + field;
+        kubectl(
+                "patch",
+                "crd/" + plural + ".etcd.database.coreos.com",
+                "--type=json",
+                "--patch=[{\"op\":\"remove\",\"path\":\"" + path + "\"}]");
     }
 
     private static long outdated(String page) {

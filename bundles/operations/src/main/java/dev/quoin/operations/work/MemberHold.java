@@ -11,7 +11,7 @@ import org.osgi.framework.Bundle;
  * transfers leadership while those dependencies still work, and its health endpoints stay up.
  */
 public final class MemberHold {
-    private static final String COMPONENT = UnsatisfiedReferences.SERVER + ".AssembledParts";
+    private static final String COMPONENT = UnsatisfiedReferences.SERVER + ".DependenciesComponent";
 
     private final InstalledBundles bundles;
     private final Components components;

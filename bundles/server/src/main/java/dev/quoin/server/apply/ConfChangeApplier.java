@@ -77,7 +77,7 @@ final class ConfChangeApplier {
         MembershipJson.Parsed context = MembershipJson.parse(single.type() == ConfChangeType.REMOVE_NODE ? "{}" : text);
         Optional<String> refusal = rules.refusal(single.type(), single.nodeId(), context.member(), context.promote());
         if (context.beyondLimit() && refusal.equals(Optional.of(ConfChangeRules.TOO_MANY_LEARNERS))) {
-            // etcd and earlier releases would refuse the entry, so they must start from a snapshot after it.
+            // etcd would refuse the entry, so it must start from a snapshot after it.
             membership.versions().requestSnapshot();
         } else if (refusal.isPresent()) {
             confState = raft.apply(change.refused());

@@ -52,8 +52,8 @@ public final class HeapLimit {
     public static final double NEARLY_REACHED = 7 / 8.0;
 
     /**
-     * The reserve for a tombstone's record is at most this many times its heap in the index. That is 360 bytes, so that no state
-     * counts for more than it did in release 1.0.0.
+     * The reserve for a tombstone's record is at most this many times its heap in the index. That is 360 bytes. With a higher
+     * bound, a stored state that was within the limit could exceed it after an upgrade.
      */
     private static final int TOMBSTONE_RECORD_FACTOR = 15;
 

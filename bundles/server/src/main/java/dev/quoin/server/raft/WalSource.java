@@ -62,7 +62,7 @@ public final class WalSource implements LogSource {
     private SnapshotSource snapshots = SnapshotSource.NONE;
     private Runnable readEnded = () -> {};
 
-    /** Whether Raft has shown that it asks for compacted entries. One that was built against an earlier release does not. */
+    /** Whether Raft has shown that it asks for compacted entries. A third party's provider need not ask. */
     private boolean asked;
 
     private volatile boolean lastReadFailed;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * members, so all must learn the token, and they learn it from the log like a simple token.
  *
  * <p>The token is {@code quoin-<random>.<index of the entry>}. The entry is etcd's {@code authenticate} for the empty user name, which
- * no user has: etcd and earlier releases apply it as a failed login. It changes no stored state on any member. Its {@code
+ * no user has: etcd applies it as a failed login. It changes no stored state on any member. Its {@code
  * simple_token} is {@code <SHA-256 of the token's first part> <expiry in milliseconds> <authenticator> <user>}, because etcd logs it.
  * Its {@code password}, which a failed login does not use, holds the grant's subject.
  *

@@ -59,8 +59,9 @@ final class ManifestWriter {
         if (!announced) {
             // The bucket has just accepted a new file, so a second failure is taken as its refusal to overwrite.
             upgrade(store, next)
-                    .ifPresent(refusal -> log.accept("warning: cannot mark " + Manifest.NAME + " as format 4: "
-                            + refusal.getMessage() + "; going on, but do not use Quoin 1.0.0 on this archive"));
+                    .ifPresent(refusal ->
+                            log.accept("warning: cannot mark " + Manifest.NAME + " as format 4: " + refusal.getMessage()
+                                    + "; going on, but do not use a release without that format on this archive"));
         }
     }
 

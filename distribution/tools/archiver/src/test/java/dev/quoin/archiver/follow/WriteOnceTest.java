@@ -231,7 +231,7 @@ class WriteOnceTest {
                 .doesNotContainKey("/kept");
         assertThat(path(Manifest.NAME)).content().contains("\"format\":" + format);
         assertThat(simulation.messages)
-                .filteredOn(line -> line.contains("do not use Quoin 1.0.0"))
+                .filteredOn(line -> line.contains("do not use a release without that format"))
                 .hasSize(locked ? 2 : 0);
         simulation.assertVerifies();
     }

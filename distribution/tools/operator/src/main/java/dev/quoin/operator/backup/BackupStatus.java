@@ -155,7 +155,7 @@ public record BackupStatus(
         return with(Strings.emptyToNull(text), holds.paths().isEmpty() ? null : holds.paths(), next);
     }
 
-    /** Empty without holds, and in a status of 1.4.0. */
+    /** Empty without holds, and in a stored status whose holds have no records in the store yet. */
     Optional<Condition> hold() {
         return Stream.ofNullable(conditions)
                 .flatMap(List::stream)

@@ -81,7 +81,7 @@ final class Holds {
         this.clusterSuffix = spec.periodic() ? ".cluster-" : ".single.cluster-";
     }
 
-    /** Lists the store, for which the status stands in if that fails. Records the holds that 1.4.0 kept in the status. */
+    /** Lists the store, for which the status stands in if that fails. Records the holds that only the status has. */
     void read() throws IOException {
         List<File> shown = inSeries(Stream.ofNullable(status.held()).flatMap(List::stream));
         try {

@@ -83,7 +83,7 @@ public record ClusterState(
         RESTARTED,
         /** Its readiness gate is closed. */
         GATED,
-        /** Its readiness gate is open. The first and the restarted members of releases up to 1.4.0 have no gate. */
+        /** Its readiness gate is open. A pod that an earlier operator has created may have no gate. */
         GATE_OPEN,
         /** Its gate was closed again, because its member is about to be removed. */
         LEAVING,

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param failures the messages of the checks of {@code /readyz} that fail, by check
  * @param usage the fraction of each limit that the data takes. It lacks the limits that the member does not report
- * @param contents empty for etcd and Quoin 1.0.0, which do not report them
+ * @param contents empty for etcd, which does not report them
  */
 public record MemberChecks(Map<String, String> failures, Map<Limit, Double> usage, Set<Content> contents) {
     public static final MemberChecks PASSED = new MemberChecks(Map.of(), Map.of());
