@@ -207,7 +207,9 @@ final class ClientTlsTest {
             assertThatThrownBy(() -> put(through(proxy.url("u:p"), "shop_etcd_1"), ClientTls.system(), 0))
                     .hasStackTraceContaining("SSLHandshakeException");
             assertThatThrownBy(() -> put(through(proxy.url("u:wrong"), "shop_etcd_1"), tls, 0))
-                    .hasStackTraceContaining("status: 407");
+                    .hasStackTraceContaining("proxyconnect: 407")
+                    .rootCause()
+                    .hasMessageStartingWith("proxyconnect: 407");
         }
     }
 

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.proxy.HttpProxyHandler;
 import io.netty.handler.proxy.ProxyConnectException;
+import io.netty.handler.proxy.ProxyConnectionEvent;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,7 +43,8 @@ public final class ProxyHandlers {
     }
 
     /**
-     * Makes a channel open a tunnel through the proxy that it will be connected to. Call it before that. Writes wait for the tunnel.
+     * Makes a channel open a tunnel through the proxy that it will be connected to. Call it before that. The other handlers see the
+     * channel become active only when the tunnel is open, so that a refusal by the proxy is not reported as a failed TLS handshake.
      */
     public static void tunnel(Channel channel, Proxy proxy, String hostAndPort) {
         CompletableFuture<Channel> open = new CompletableFuture<>();
@@ -64,14 +66,30 @@ public final class ProxyHandlers {
                 HttpProxyHandler handler = new HttpProxyHandler(proxyAddress, headers);
                 ctx.pipeline().addBefore(ctx.name(), null, handler);
                 handler.connectFuture().addListener(done -> {
-                    if (done.isSuccess()) {
-                        open.complete(channel);
-                    } else {
-                        open.completeExceptionally(
-                                new IOException("proxyconnect: " + done.cause().getMessage()));
+                    if (!done.isSuccess()) {
+                        // Netty begins its message with a list of the handler's fields.
+                        String reason =
+                                String.valueOf(done.cause().getMessage()).replaceFirst("^.*? => \\S+, (status: )?", "");
+                        open.completeExceptionally(new IOException("proxyconnect: " + reason));
                     }
                 });
                 ctx.connect(target, local, promise);
+            }
+
+            @Override
+            public void channelActive(ChannelHandlerContext ctx) {
+                // Only the proxy is connected so far.
+            }
+
+            /** This event precedes any bytes that came with the proxy's answer, as those of a server of HTTP/2 may. */
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                if (event instanceof ProxyConnectionEvent) {
+                    ctx.fireChannelActive();
+                    open.complete(channel);
+                } else {
+                    ctx.fireUserEventTriggered(event);
+                }
             }
 
             @Override

@@ -132,8 +132,7 @@ final class DialerTest {
         try (Socket socket = proxy.accept()) {
             head(socket.getInputStream());
             socket.getOutputStream().write("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
-            assertThatThrownBy(() -> response.get(60, SECONDS))
-                    .hasMessageContainingAll("proxyconnect: ", "403 Forbidden");
+            assertThatThrownBy(() -> response.get(60, SECONDS)).hasMessageContaining("proxyconnect: 403 Forbidden");
         }
     }
 
