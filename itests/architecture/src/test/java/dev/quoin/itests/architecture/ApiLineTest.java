@@ -104,6 +104,14 @@ final class ApiLineTest {
         }
     }
 
+    /** Users install this jar themselves. A member whose engine did not resolve after an upgrade could not open its store. */
+    @Test
+    void theRocksDbEngineImportsNothingInner() throws IOException {
+        assertThat(BuiltBundle.of("backend.rocksdb").header("Import-Package").keySet())
+                .contains("dev.quoin.api.backend")
+                .doesNotContainAnyElementsOf(line.inner());
+    }
+
     @Test
     void theJavadocLeavesOutTheInnerPackages() throws IOException {
         for (String name : List.of("api", "rpc")) {
