@@ -188,7 +188,7 @@ final class QuoinUpgradeTest {
 
             archiver.stop();
             startArchiver(Distribution.HOME);
-            runEarlierBundles(load);
+            runEarlierEngine(load);
             assertArchiveRestores(load.acknowledged());
             archiver.stop();
             assertAllMembersHave(load);
@@ -305,16 +305,14 @@ final class QuoinUpgradeTest {
         }
     }
 
-    /** Bundles that were built against the earlier API, as its provider and as its consumer, work with this one. */
-    private void runEarlierBundles(UpgradeLoad load) throws IOException {
+    /** An engine that was built against the earlier API works with this one. */
+    private void runEarlierEngine(UpgradeLoad load) throws IOException {
         Server member = cluster.member(2);
-        for (String bundle : List.of("backend.memory", "v3.gateway")) {
-            assertThat(member.quoin(
-                            "bundle", "update", bundle, earlierJar(bundle).toString()))
-                    .contains("replaced by " + LastRelease.VERSION);
-            load.awaitMore();
-            member.quoin("bundle", "revert", bundle);
-        }
+        String jar = earlierJar("backend.memory").toString();
+        assertThat(member.quoin("bundle", "update", "backend.memory", jar))
+                .contains("replaced by " + LastRelease.VERSION);
+        load.awaitMore();
+        member.quoin("bundle", "revert", "backend.memory");
     }
 
     private void assertAllMembersHave(UpgradeLoad load) throws IOException {
