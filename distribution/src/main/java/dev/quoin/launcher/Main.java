@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The entry point of {@code bin/etcd}: runs a member or a proxy until it is stopped. */
@@ -97,15 +98,17 @@ public final class Main {
                             features));
             WritableDirectories.check(
                     plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
+            Path etc = ConfigurationFiles.directory(home, System.getenv());
+            ConfigurationWatcher files = new ConfigurationWatcher(etc, plan.configurations(), log);
+            Map<String, Map<String, Object>> configurations = files.initial();
+            // From here on the process chooses the exit status, and knows only of its own refusals.
             process = ServerProcess.create(home, log, FrameworkFacts.of(plan.settings(), known, features));
             process.whenServing(Optional.ofNullable(System.getenv(ServiceManager.SOCKET))
                     .filter(socket -> !socket.isEmpty())
                     .map(ServiceManager::new));
             process.fallBackOn(reason -> ProxyMode.fallsBack(plan.settings()) && reason.contains(CLUSTER_FULL));
             process.requireMember(plan.settings());
-            Path etc = ConfigurationFiles.directory(home, System.getenv());
-            ConfigurationWatcher files = new ConfigurationWatcher(etc, plan.configurations(), log);
-            process.start(bundles, files.initial());
+            process.start(bundles, configurations);
             process.follow(files);
         } catch (Refusal refusal) {
             log.fatal(refusal.reason());
