@@ -37,6 +37,7 @@ final class ServerLayoutTest {
                     ".proposal",
                     ".providers",
                     ".bootstrap",
+                    ".migration",
                     ".peers",
                     ".snapshot",
                     ".config",
