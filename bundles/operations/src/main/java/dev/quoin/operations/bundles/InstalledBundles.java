@@ -90,6 +90,7 @@ public final class InstalledBundles {
         return !isOurs(bundle) && manifest(bundle).imports().stream().anyMatch(name -> name.startsWith(PREFIX));
     }
 
+    @SuppressWarnings("JdkObsolete") // OSGi gives the headers as a Dictionary
     public static BundleManifest manifest(Bundle bundle) {
         return new BundleManifest(bundle.getHeaders("")::get);
     }
