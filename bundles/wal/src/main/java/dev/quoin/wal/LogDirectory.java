@@ -118,7 +118,6 @@ final class LogDirectory {
         try {
             return openWhole(from, heapBytesMax);
         } catch (TornRecordException torn) {
-            LOG.warn("{}; truncating it and keeping the original file as .broken", torn.getMessage());
             TornTail.cutOff(disk, directory, torn);
             return openWhole(from, heapBytesMax);
         }

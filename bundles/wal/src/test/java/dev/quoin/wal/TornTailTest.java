@@ -5,6 +5,8 @@ import static dev.quoin.wal.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.env.Disk;
+import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
@@ -48,6 +50,23 @@ class TornTailTest {
         byte[] broken = fixture.disk.bytes(Path.of(segment + ".broken"));
         assertThat(Arrays.equals(broken, before)).isTrue();
         assertThat(Fixture.indexes(fixture.reopened())).containsExactly(1L);
+    }
+
+    @Test
+    void makesNoCopyOnANearlyFullDisk() throws IOException {
+        log.save(state(1, 1), List.of(large));
+        loseSector();
+        Disk nearlyFull = new ForwardingDisk(fixture.disk) {
+            @Override
+            public long usableBytes(Path path) {
+                return 32 << 20;
+            }
+        };
+
+        try (SegmentedLog reopened = fixture.directory(nearlyFull).open(SnapshotMark.NONE)) {
+            assertThat(reopened.takeContent().entries()).containsExactly(kept);
+        }
+        assertThat(fixture.disk.exists(Path.of(segment + ".broken"))).isFalse();
     }
 
     @Test
