@@ -1,5 +1,10 @@
 package dev.quoin.backend.mvstore;
 
+import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
@@ -22,12 +27,16 @@ final class ChunkFile extends SingleFileStore {
     /** The end of a chunk, without which MVStore does not accept it. It lies within one sector. */
     private static final int FOOTER_BYTES = 128;
 
+    private static final int BLOCK_BYTES = 4096;
+    private static final int HEADER_BLOCKS = 2;
+
     private final File file;
     private final DiskCalls calls;
     private final RandomAccessFile writer;
     private final ReadHandles readers;
     private volatile @Nullable IOException failure;
     private volatile boolean opening = true;
+    private @Nullable Collection<SFChunk> chosen;
 
     private ChunkFile(File file, DiskCalls calls, RandomAccessFile writer, Map<String, Object> settings) {
         super(settings);
@@ -129,10 +138,65 @@ final class ChunkFile extends SingleFileStore {
 
     /**
      * Marks the live pages of sparse chunks as changed, so that the next commit moves them; false if there are none.
-     * {@code MVStore.compact} would also take old chunks that are full.
+     * {@code MVStore.compact} would also take old chunks that are full. It takes no more than fits into a gap or into half of the
+     * free disk, because a write that fails ends the store.
      */
     boolean rewriteSparseChunks(int bytesMax, int livePercentMax) {
-        return rewriteChunks(bytesMax, livePercentMax);
+        long room = calls.usableBytes(file) / 2;
+        if (room < bytesMax) {
+            room = Math.max(room, Arrays.stream(widestGapsBefore(chunksInOrder())).max().orElse(0) / 5 * 4);
+        }
+        return rewriteChunks((int) Math.min(bytesMax, room), livePercentMax);
+    }
+
+    /**
+     * Acts like {@link #rewriteSparseChunks} for the last chunks of the file, as far as their pages fit into one gap before them. MVStore
+     * writes into the first gap that fits, and cuts off a free end. It takes more than {@code bytesMax} only for a single chunk.
+     */
+    boolean rewriteLastChunks(int bytesMax) {
+        List<SFChunk> chunks = chunksInOrder();
+        long[] widestGapBefore = widestGapsBefore(chunks);
+        int first = chunks.size();
+        for (long bytes = 0; first > 0; first--) {
+            SFChunk chunk = chunks.get(first - 1);
+            long live = (long) ((double) chunk.len * BLOCK_BYTES * chunk.maxLenLive / Math.max(1, chunk.maxLen));
+            // The pages' parents are written too.
+            if ((bytes + live) * 5 / 4 > widestGapBefore[first - 1] || (bytes > 0 && bytes + live > bytesMax)) {
+                break;
+            }
+            bytes += live;
+        }
+        chosen = chunks.subList(first, chunks.size());
+        try {
+            return rewriteChunks(Integer.MAX_VALUE, 100);
+        } finally {
+            chosen = null;
+        }
+    }
+
+    private List<SFChunk> chunksInOrder() {
+        List<SFChunk> chunks = new ArrayList<>(getChunks().values());
+        chunks.sort(Comparator.comparingLong(chunk -> chunk.block));
+        return chunks;
+    }
+
+    /** Returns for each chunk the bytes of the widest gap anywhere before it. */
+    private static long[] widestGapsBefore(List<SFChunk> inOrder) {
+        long[] gaps = new long[inOrder.size()];
+        long widest = 0;
+        long end = HEADER_BLOCKS;
+        for (int i = 0; i < gaps.length; i++) {
+            SFChunk chunk = inOrder.get(i);
+            widest = Math.max(widest, (chunk.block - end) * BLOCK_BYTES);
+            gaps[i] = widest;
+            end = chunk.block + chunk.len;
+        }
+        return gaps;
+    }
+
+    @Override
+    public Collection<SFChunk> getRewriteCandidates() {
+        return chosen == null ? super.getRewriteCandidates() : chosen;
     }
 
     /** MVStore would commit in the middle of a large batch. */

@@ -1,5 +1,6 @@
 package dev.quoin.backend.mvstore;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 
@@ -9,6 +10,11 @@ class DiskCalls {
     void write(RandomAccessFile file, long position, byte[] bytes, int offset, int length) throws IOException {
         file.seek(position);
         file.write(bytes, offset, length);
+    }
+
+    /** The bytes by which a file can still grow. */
+    long usableBytes(File file) {
+        return file.getUsableSpace();
     }
 
     void truncate(RandomAccessFile file, long length) throws IOException {

@@ -9,12 +9,16 @@ import org.h2.mvstore.MVStore;
  * batches. The writer's thread.
  *
  * <p>It rewrites chunks that are less than 80 % live, 4 to 16 MiB at a time, and pauses while a snapshot pins the
- * chunks that it rewrote last. The file shrinks only at its end; a defragmentation frees the rest.
+ * chunks that it rewrote last. The file shrinks only at its end, so while more than half of it is free, the last chunks are
+ * rewritten first.
  */
 final class Housekeeping {
 
     /** Live bytes in a hundred bytes of chunks below which chunks are rewritten. The gaps between chunks take more. */
     private static final int LIVE_PERCENT_MIN = 80;
+
+    /** Bytes of chunks in a hundred bytes of the file below which its end is moved into its gaps. */
+    private static final int FILLED_PERCENT_MIN = 50;
 
     /** Bytes rewritten in one step, which the next batch waits for: twice what the batch before it wrote, within these limits. */
     private static final int STEP_BYTES_MIN = 4 << 20;
@@ -31,6 +35,7 @@ final class Housekeeping {
     private final ChunkFile file;
     private volatile int livePercent = 100;
     private int chunksLivePercent = 100;
+    private int filledPercent = 100;
     private long writtenAtStep;
 
     /** The first version that no longer uses the chunks rewritten last. */
@@ -58,12 +63,34 @@ final class Housekeeping {
     boolean step(long oldestPinned) {
         long due = 2 * (file.bytesWritten() - writtenAtStep);
         look(due >= STEP_BYTES_MIN);
-        boolean rewritten = file.size() >= FILE_BYTES_MIN
-                && chunksLivePercent < LIVE_PERCENT_MIN
-                && oldestPinned >= rewrittenAt
-                && rewrite((int) Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, due)));
+        boolean rewritten =
+                isDue(oldestPinned) && rewrite((int) Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, due)));
         writtenAtStep = file.bytesWritten();
         return rewritten;
+    }
+
+    /**
+     * Acts like {@link #step} without a batch. MVStore frees chunks and cuts off the file only in a commit, so this commits
+     * even if there is nothing to rewrite.
+     */
+    boolean stepWithoutBatch(long oldestPinned) {
+        look(true);
+        if (!isDue(oldestPinned)) {
+            return false;
+        }
+        // A chunk is rewritten whole, so a large one needs a large step.
+        if (!rewrite(STEP_BYTES_MIN) && !rewrite(STEP_BYTES_MAX)) {
+            store.setStoreVersion(store.getStoreVersion());
+            commit();
+        }
+        writtenAtStep = file.bytesWritten();
+        return true;
+    }
+
+    private boolean isDue(long oldestPinned) {
+        return file.size() >= FILE_BYTES_MIN
+                && (chunksLivePercent < LIVE_PERCENT_MIN || filledPercent < FILLED_PERCENT_MIN)
+                && oldestPinned >= rewrittenAt;
     }
 
     void look(boolean now) {
@@ -71,18 +98,24 @@ final class Housekeeping {
         if (now || nanos - lookedNanos >= LOOK_NANOS) {
             lookedNanos = nanos;
             chunksLivePercent = file.getChunksFillRate();
-            livePercent = Math.max(0, Math.min(100, file.getFillRate() * chunksLivePercent / 100));
+            filledPercent = file.getFillRate();
+            livePercent = Math.max(0, Math.min(100, filledPercent * chunksLivePercent / 100));
         }
     }
 
     private boolean rewrite(int bytesMax) {
         AtomicBoolean changed = new AtomicBoolean();
-        store.executeFilestoreOperation(() -> changed.set(file.rewriteSparseChunks(bytesMax, LIVE_PERCENT_MIN)));
+        store.executeFilestoreOperation(() -> changed.set((filledPercent < FILLED_PERCENT_MIN && file.rewriteLastChunks(bytesMax))
+                || (chunksLivePercent < LIVE_PERCENT_MIN && file.rewriteSparseChunks(bytesMax, LIVE_PERCENT_MIN))));
         if (changed.get()) {
-            store.commit();
-            store.sync();
-            rewrittenAt = store.getCurrentVersion();
+            commit();
         }
         return changed.get();
+    }
+
+    private void commit() {
+        store.commit();
+        store.sync();
+        rewrittenAt = store.getCurrentVersion();
     }
 }

@@ -111,7 +111,7 @@ final class MvStoreBackend implements Backend {
     }
 
     @Override
-    public void apply(WriteBatch batch, Durability durability) throws BackendException {
+    public synchronized void apply(WriteBatch batch, Durability durability) throws BackendException {
         checkUsable();
         boolean applied = false;
         try {
@@ -209,14 +209,24 @@ final class MvStoreBackend implements Backend {
     }
 
     @Override
-    public void reclaim() {
-        if (!closed && !failed) {
-            housekeeping.look(true);
+    public synchronized void reclaim() {
+        if (closed || failed) {
+            return;
+        }
+        boolean usable = false;
+        try {
+            // The next batch or sync reports a failure of the file.
+            if (housekeeping.stepWithoutBatch(oldestPinned()) && file.failure() == null) {
+                committed();
+            }
+            usable = true;
+        } finally {
+            failed = !usable;
         }
     }
 
     @Override
-    public void close() throws BackendException {
+    public synchronized void close() throws BackendException {
         if (closed) {
             return;
         }

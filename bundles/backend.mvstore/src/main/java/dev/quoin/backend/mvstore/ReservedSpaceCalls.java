@@ -1,5 +1,6 @@
 package dev.quoin.backend.mvstore;
 
+import java.io.File;
 import dev.quoin.api.env.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -16,6 +17,16 @@ final class ReservedSpaceCalls extends DiskCalls {
     ReservedSpaceCalls(Path directory, Supplier<@Nullable Disk> disk) {
         this.directory = directory;
         this.disk = disk;
+    }
+
+    @Override
+    long usableBytes(File file) {
+        Disk reserving = disk.get();
+        try {
+            return reserving == null ? super.usableBytes(file) : reserving.usableBytes(directory);
+        } catch (IOException unknown) {
+            return Long.MAX_VALUE;
+        }
     }
 
     @Override

@@ -2,6 +2,10 @@ package dev.quoin.backend.mvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.util.concurrent.atomic.AtomicLong;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
@@ -47,6 +51,51 @@ class HousekeepingTest {
             long pinnedSize = backend.sizeOnDisk();
             writeSmallBatches(backend);
             assertThat(backend.sizeOnDisk()).isLessThan(pinnedSize + 12L * MIB);
+        }
+    }
+
+    @Test
+    void theFileShrinksAfterADeletionWithoutFurtherBatchesAndOnANearlyFullDisk(@TempDir Path root) throws Exception {
+        AtomicLong capacity = new AtomicLong(Long.MAX_VALUE);
+        DiskCalls calls = new DiskCalls() {
+            @Override
+            long usableBytes(File file) {
+                return capacity.get() - file.length();
+            }
+
+            @Override
+            void sync(RandomAccessFile file) throws IOException {
+                assertThat(file.length()).isLessThanOrEqualTo(capacity.get());
+            }
+        };
+        try (Backend backend = MvStoreBackend.open(root, calls)) {
+            ContractBatch deletions = new ContractBatch();
+            for (int first = 0; first < 2 * KEYS; first += 100) {
+                ContractBatch batch = new ContractBatch();
+                for (int i = first; i < first + 100; i++) {
+                    batch.put(Bucket.KEY, key(i), new byte[20_000]);
+                    if (i % 4 != 0) {
+                        deletions.delete(Bucket.KEY, key(i));
+                    }
+                }
+                backend.apply(batch, Durability.BUFFERED);
+            }
+            long full = backend.sizeOnDisk();
+            capacity.set(full + 4 * MIB);
+            backend.apply(deletions, Durability.BUFFERED);
+
+            for (int step = 0; step < 60; step++) {
+                backend.reclaim();
+            }
+
+            assertThat(backend.sizeOnDisk()).isLessThan(full * 6 / 10);
+        }
+        try (Backend reopened = MvStoreBackend.open(root, calls);
+                BackendSnapshot state = reopened.snapshot()) {
+            assertThat(state.count(Bucket.KEY)).isEqualTo(KEYS / 2);
+            for (int i = 0; i < 2 * KEYS; i += 4) {
+                assertThat(state.get(Bucket.KEY, key(i))).hasSize(20_000);
+            }
         }
     }
 
