@@ -38,6 +38,7 @@ final class ActiveStore implements ActiveBackend {
     private final EngineRegistry offer;
     private final StoreMeters meters;
     private final RateLimiter limiter = new RateLimiter();
+    private final DiskShare.Settings diskSettings = new DiskShare.Settings();
     private Batching batching;
     private String configured;
     private volatile @Nullable BufferedStore store;
@@ -64,6 +65,10 @@ final class ActiveStore implements ActiveBackend {
     /** Limits copies of the store to this many bytes per second; 0 for no limit. */
     void copyRate(long bytesPerSecond) {
         limiter.rate(bytesPerSecond);
+    }
+
+    DiskShare.Settings diskSettings() {
+        return diskSettings;
     }
 
     /**
@@ -144,7 +149,7 @@ final class ActiveStore implements ActiveBackend {
     }
 
     private BufferedStore start(OpenEngine engine, StoreDirectory directory) throws BackendException {
-        BufferedStore started = BufferedStore.start(engine, directory, batching, meters, limiter, this::closed);
+        BufferedStore started = BufferedStore.start(engine, directory, batching, meters, limiter, diskSettings, this::closed);
         started.closeWithin(closeMillisMax);
         return started;
     }

@@ -18,5 +18,9 @@ import dev.quoin.backend.migration.RateLimiter;
 
     String name() default "default";
 
+    long quota$_$backend$_$bytes() default 0;
+
     String storage$_$backend() default "";
+
+    boolean unsafe$_$no$_$fsync() default false;
 }

@@ -52,6 +52,7 @@ final class BufferedStore implements StateStore {
     private final StoreDirectory directory;
     private final StoreMeters meters;
     private final RateLimiter limiter;
+    private final DiskShare share;
     private final MarkerLock markerLock = new MarkerLock();
     private volatile boolean replacing;
     private volatile boolean readFailed;
@@ -63,8 +64,9 @@ final class BufferedStore implements StateStore {
     private volatile long closeMillisMax = Long.MAX_VALUE;
 
     private BufferedStore(
-            BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters, RateLimiter limiter) {
+            BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters, RateLimiter limiter, DiskShare share) {
         this.limiter = limiter;
+        this.share = share;
         this.queue = queue;
         this.writer = writer;
         this.directory = directory;
@@ -83,11 +85,14 @@ final class BufferedStore implements StateStore {
             Batching batching,
             StoreMeters meters,
             RateLimiter limiter,
+            DiskShare.Settings settings,
             Closing whenClosed)
             throws BackendException {
         BatchQueue queue = new BatchQueue(batching, engine.snapshot());
         EngineWriter writer = new EngineWriter(queue, engine, meters);
-        BufferedStore store = new BufferedStore(queue, writer, directory, meters, limiter);
+        DiskShare share = new DiskShare(settings, directory, queue, writer);
+        BufferedStore store = new BufferedStore(queue, writer, directory, meters, limiter, share);
+        writer.afterWork(() -> share.check(store.checkpoint != null));
         writer.start(() -> whenClosed.closed(store, store::remove));
         return store;
     }
@@ -207,11 +212,13 @@ final class BufferedStore implements StateStore {
     @Override
     public BackendSnapshot pin() throws BackendException {
         SharedSnapshot pinned = queue.pin();
-        return new CheckedSnapshot(
+        BackendSnapshot checked = new CheckedSnapshot(
                 pinned.stored(),
                 pinned::release,
                 bytes -> limiter.acquire(bytes, closed::get),
                 () -> readFailed = true);
+        // Only a serving member has a checkpoint writer. The reads of a start or of a tool are never ended.
+        return checkpoint == null ? checked : share.pins().add(pinned.directory(), checked);
     }
 
     @Override
@@ -309,7 +316,7 @@ final class BufferedStore implements StateStore {
         freeSpace.requireAtStart(writer.factory(), target, this);
         Migration move = new Migration(
                 new Migration.Dependencies(
-                        this, queue, writer, directory, freeSpace, limiter, checkpoint, markerLock::run),
+                        this, queue, writer, directory, freeSpace, limiter, share.pins(), checkpoint, markerLock::run),
                 target,
                 configured,
                 trial,

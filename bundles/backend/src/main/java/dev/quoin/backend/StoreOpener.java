@@ -1,5 +1,6 @@
 package dev.quoin.backend;
 
+import dev.quoin.backend.directory.StartReserve;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CopiedFiles;
 import dev.quoin.api.backend.DamagedStoreException;
@@ -69,6 +70,7 @@ final class StoreOpener {
 
     OpenEngine open() throws BackendException {
         directory.create();
+        new StartReserve(directory).releaseIfNeeded();
         Marker marker = directory.marker();
         GuardedFactory target = target(marker);
         if (marker == null) {
@@ -122,6 +124,7 @@ final class StoreOpener {
      */
     OpenEngine openNext(@Nullable CopiedFiles files) throws BackendException {
         directory.create();
+        new StartReserve(directory).releaseIfNeeded();
         Marker marker = directory.intactMarker();
         GuardedFactory factory;
         if (files != null) {

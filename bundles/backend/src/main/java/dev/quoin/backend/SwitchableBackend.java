@@ -53,6 +53,7 @@ public final class SwitchableBackend {
         this.active =
                 new ActiveStore(disk, offer, new StoreMeters(relay), batching(config), config.storage$_$backend());
         active.copyRate(config.backend$_$copy$_$rate());
+        active.diskSettings().set(config.quota$_$backend$_$bytes(), !config.unsafe$_$no$_$fsync());
         active.closeWithin(CLOSE_MILLIS_MAX);
         this.registrar = new ServiceRegistrar(context, offer, active, directory(config));
         registrar.start();
@@ -61,6 +62,7 @@ public final class SwitchableBackend {
     @Modified
     void modified(BackendConfig config) {
         active.copyRate(config.backend$_$copy$_$rate());
+        active.diskSettings().set(config.quota$_$backend$_$bytes(), !config.unsafe$_$no$_$fsync());
         active.configure(batching(config), config.storage$_$backend());
         registrar.directory(directory(config));
     }

@@ -32,6 +32,7 @@ final class Reclaimer {
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean stopped;
+    private volatile boolean lacksRoom;
 
     Reclaimer(Path directory, Database database, LongSupplier liveBytes, LogWrites writes) {
         this.writes = writes;
@@ -75,11 +76,15 @@ final class Reclaimer {
     private void compact(long live) throws RocksDBException {
         long flush = database.memtableBytes();
         long needed = flush + Math.min(live, RocksDbSettings.FILE_BYTES);
-        if (!writes.makeRoom(needed)) {
-            log.warn(
-                    "cannot reclaim the space of deleted keys in {}; free {} MiB, and then defragment",
-                    directory,
-                    (needed >> 20) + 1);
+        boolean warned = lacksRoom;
+        lacksRoom = !writes.makeRoom(needed);
+        if (lacksRoom) {
+            if (!warned) {
+                log.warn(
+                        "cannot reclaim the space of deleted keys in {}; free {} MiB, and then defragment",
+                        directory,
+                        (needed >> 20) + 1);
+            }
             return;
         }
         boolean nearlyFull = directory.toFile().getUsableSpace() < flush + 2 * RocksDbSettings.COMPACTION_BYTES_MAX;

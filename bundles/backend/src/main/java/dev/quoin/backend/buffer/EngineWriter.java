@@ -33,6 +33,7 @@ public final class EngineWriter {
     private OpenEngine engine;
     private long syncedNanos = System.nanoTime() - SYNC_PERIOD_NANOS;
     private @Nullable Consumer<WriteBuffer> tee;
+    private Runnable afterWork = () -> {};
     private boolean written;
     private boolean syncRecorded;
     private final RetiredEngines retired = new RetiredEngines();
@@ -41,13 +42,20 @@ public final class EngineWriter {
     private volatile long sizeOnDisk;
     private volatile Sizes sizes;
     private volatile GuardedFactory factory;
+    private volatile String directory;
 
     public EngineWriter(BatchQueue queue, OpenEngine engine, StoreMeters meters) {
         this.queue = queue;
         this.engine = engine;
         this.factory = engine.factory;
+        this.directory = engine.directory;
         this.meters = meters;
         this.sizes = engine.backend.sizes();
+    }
+
+    /** Sets a task for the thread to run after each batch, and every second without one. Called before {@link #start}. */
+    public void afterWork(Runnable task) {
+        afterWork = task;
     }
 
     /** Starts the thread; {@code whenEnded} runs on it last. */
@@ -96,6 +104,11 @@ public final class EngineWriter {
         return factory.name();
     }
 
+    /** The name of the directory that is written now. Any thread. */
+    public String directory() {
+        return directory;
+    }
+
     /** The engine that is written now. Any thread. */
     public GuardedFactory factory() {
         return factory;
@@ -137,10 +150,17 @@ public final class EngineWriter {
             run.task().run();
         } else if (work instanceof WriterWork.Reclaim) {
             engine.backend.reclaim();
+            // The last snapshot would keep what the engine has just moved.
+            refresh();
         } else {
-            queue.refreshed(engine.snapshot());
-            measure();
+            refresh();
         }
+    }
+
+    private void refresh() throws BackendException {
+        queue.refreshed(engine.snapshot());
+        measure();
+        afterWork.run();
     }
 
     private void apply(WriteBuffer batch) throws BackendException {
@@ -160,6 +180,7 @@ public final class EngineWriter {
         }
         measure();
         queue.applied(engine.snapshot());
+        afterWork.run();
     }
 
     /** The sync is recorded again at the close. A tool that only reads records none. */
@@ -234,6 +255,7 @@ public final class EngineWriter {
     public void flipTo(OpenEngine target, SharedSnapshot newest, long targetSizeOnDisk) {
         engine = target;
         factory = target.factory;
+        directory = target.directory;
         tee = null;
         queue.refreshed(newest);
         sizeOnDisk = targetSizeOnDisk;

@@ -44,6 +44,11 @@ public final class SharedSnapshot {
         }
     }
 
+    /** The name of the store's directory. */
+    public String directory() {
+        return engine.directory;
+    }
+
     /** The engine's snapshot, whose values have checksums. Valid until the caller releases it. */
     public BackendSnapshot stored() {
         return snapshot;

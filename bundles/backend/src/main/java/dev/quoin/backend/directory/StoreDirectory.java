@@ -62,6 +62,15 @@ public final class StoreDirectory {
         return disk;
     }
 
+    /** Returns the free bytes of the disk. Unknown free space is no reason to refuse anything, so it counts as unlimited. */
+    public long usableBytes() {
+        try {
+            return disk.usableBytes(root);
+        } catch (IOException unknown) {
+            return Long.MAX_VALUE;
+        }
+    }
+
     public Path path(String directory) {
         return root.resolve(directory);
     }
@@ -162,7 +171,7 @@ public final class StoreDirectory {
     /** Opens an engine in a directory that is not open yet, and creates the directory if it is missing. */
     public OpenEngine open(GuardedFactory factory, String directory) throws BackendException {
         try {
-            if (!factory.isTrusted() && hasRoomToExamine()) {
+            if (!factory.isTrusted() && usableBytes() >= Examination.DISK_BYTES) {
                 examine(factory);
             }
         } catch (NoSpaceException e) {
@@ -180,14 +189,6 @@ public final class StoreDirectory {
         if (!factory.isTrusted()) {
             Examination.run(factory, disk, root);
             factory.trust();
-        }
-    }
-
-    private boolean hasRoomToExamine() {
-        try {
-            return disk.usableBytes(root) >= Examination.DISK_BYTES;
-        } catch (IOException unknown) {
-            return true;
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.quoin.backend.migration;
 
+import dev.quoin.backend.pin.Pins;
+import dev.quoin.backend.pin.RevocableSnapshot;
+import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
@@ -34,6 +37,9 @@ final class Copier {
     private final TeeQueue tee;
     private volatile @Nullable RevocableSnapshot pinned;
 
+    /** Counts the old data and the queue's file, from the first queued batch on. */
+    private volatile Pins.@Nullable Pin held;
+
     /** The number of batches that the copy lacks of {@link #pinned}. */
     private int behindPinned;
 
@@ -58,6 +64,7 @@ final class Copier {
             move(trial);
             flipped = true;
         } finally {
+            closePin();
             if (!flipped) {
                 changeover.giveUp();
             }
@@ -70,6 +77,15 @@ final class Copier {
         RevocableSnapshot source = pinned;
         try (source) {
             tee.close();
+        } finally {
+            closePin();
+        }
+    }
+
+    private void closePin() {
+        Pins.Pin pin = held;
+        if (pin != null) {
+            pin.close();
         }
     }
 
@@ -120,7 +136,11 @@ final class Copier {
             migration.checkGoingOn();
             writer.teeInto(tee::add);
             behindPinned = tee.size();
-            pinned = new RevocableSnapshot(writer.engine().snapshot());
+            SharedSnapshot state = writer.engine().snapshot();
+            pinned = new RevocableSnapshot(state.stored(), state::release);
+            if (held == null) {
+                held = dependencies.pins().add(state.directory(), tee::fileBytes, migration::cancel);
+            }
         });
         return Objects.requireNonNull(pinned);
     }
@@ -196,7 +216,9 @@ final class Copier {
         @Override
         public void copied(long keys, long bytes) throws BackendException {
             report.copied(keys, bytes);
-            dependencies.limiter().acquire(bytes, migration::isCanceled);
+            if (!Objects.requireNonNull(held).isPressed()) {
+                dependencies.limiter().acquire(bytes, migration::isCanceled);
+            }
         }
     }
 }

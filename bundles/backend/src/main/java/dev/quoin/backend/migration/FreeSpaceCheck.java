@@ -37,7 +37,7 @@ public final class FreeSpaceCheck {
     /** For how long a defragmentation waits while the engine returns no space. */
     private static final long RECLAIM_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Disk disk;
     private final Path directory;
@@ -80,12 +80,13 @@ public final class FreeSpaceCheck {
         if (!needsReclaimedSpace(store)) {
             return;
         }
-        store.reclaim();
         long most = usableBytes();
         long gained = System.nanoTime();
         // The copy takes more than its records, so it does not begin as soon as those fit.
         while (most < 2 * store.sizeInUse() && System.nanoTime() - gained < RECLAIM_NANOS_MAX) {
             goingOn.run();
+            // An engine without a thread of its own takes one step for each call.
+            store.reclaim();
             LockSupport.parkNanos(POLL_NANOS);
             long usable = usableBytes();
             gained = usable > most ? System.nanoTime() : gained;

@@ -1,5 +1,6 @@
 package dev.quoin.backend.migration;
 
+import dev.quoin.backend.pin.Pins;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.MoveProgress;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * the new one after it; a failure before the rename leaves the store as it was.
  *
  * <p>A migration never slows the writers down. It takes at least the size in use divided by {@code backend-copy-rate},
- * plus the time to read the copy back; a changed rate also applies to a running copy. A switch to {@code memory} first
+ * plus the time to read the copy back; a changed rate also applies to a running copy. If the writes outrun it, {@link Pins}
+ * first lifts that rate, and then cancels it. A switch to {@code memory} first
  * writes a checkpoint, unless a recent one exists. A defragmentation first waits for an earlier one, and for at most 10
  * minutes for a pending compaction.
  */
@@ -94,6 +96,7 @@ public final class Migration implements StoreMove {
             StoreDirectory directory,
             FreeSpaceCheck freeSpace,
             RateLimiter limiter,
+            Pins pins,
             StateStore.@Nullable Checkpoint checkpoint,
             MarkerGuard guard) {}
 

@@ -35,6 +35,7 @@ final class TeeQueue implements AutoCloseable {
     private long addedBytes;
     private long takenBytes;
     private long fileEnd;
+    private volatile long fileBytes;
     private long unsynced;
     private boolean closed;
     private @Nullable DiskFile spill;
@@ -78,6 +79,7 @@ final class TeeQueue implements AutoCloseable {
         open.write(ByteBuffer.wrap(bytes), fileEnd);
         spilled.addLast(new Spilled(fileEnd, bytes.length, batch.operations()));
         fileEnd += bytes.length;
+        fileBytes = Math.max(fileBytes, fileEnd);
         unsynced += bytes.length;
     }
 
@@ -126,6 +128,11 @@ final class TeeQueue implements AutoCloseable {
         }
         takenBytes += next.length;
         return read(next);
+    }
+
+    /** The size of the file, which does not shrink. */
+    long fileBytes() {
+        return fileBytes;
     }
 
     /** Bytes of all batches that were added. */

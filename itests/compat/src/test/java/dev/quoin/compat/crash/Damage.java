@@ -84,7 +84,7 @@ enum Damage {
 
     private static Path largest(Path directory) throws IOException {
         try (Stream<Path> tree = Files.walk(directory)) {
-            return tree.filter(Files::isRegularFile)
+            return tree.filter(file -> Files.isRegularFile(file) && !file.endsWith("reserve"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
         }

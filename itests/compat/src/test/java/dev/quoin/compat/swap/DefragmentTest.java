@@ -82,13 +82,13 @@ class DefragmentTest {
         }
     }
 
-    /** What the store takes on the disk, without the log and the checkpoints. Files go while it is being asked. */
+    /** What the store takes on the disk, without the log, the checkpoints and the reserve. Files go while it is being asked. */
     private static long bytes(Path data) throws IOException {
         long[] sum = {0};
         Files.walkFileTree(data.resolve("member").resolve("snap"), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                sum[0] += file.toString().endsWith(".checkpoint") ? 0 : attributes.size();
+                sum[0] += file.toString().endsWith(".checkpoint") || file.endsWith("reserve") ? 0 : attributes.size();
                 return FileVisitResult.CONTINUE;
             }
 

@@ -159,6 +159,7 @@ class SwapKillTest {
             TreeSet<String> names =
                     entries.map(path -> path.getFileName().toString()).collect(Collectors.toCollection(TreeSet::new));
             names.remove("active");
+            names.remove("reserve");
             names.remove(named + ".synced");
             assertThat(names)
                     .as(context)
