@@ -204,10 +204,11 @@ final class PeerPath implements AutoCloseable {
         return install.underWay();
     }
 
-    /** Why this member cannot save the snapshot that it needs, or the empty string. */
+    /** Why this member cannot save the snapshot that it needs, or another does not catch up by its snapshots; else the empty string. */
     String snapshotProblem() {
         SnapshotReceiver open = receiver;
-        return open == null ? "" : open.problem();
+        String own = open == null ? "" : open.problem();
+        return own.isEmpty() ? sender.problem() : own;
     }
 
     /** Closes the connections, so that no further message or snapshot arrives. */

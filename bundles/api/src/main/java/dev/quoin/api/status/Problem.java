@@ -23,6 +23,8 @@ public record Problem(Code code, String text) {
         MEMBERSHIP,
         /** The cluster cannot lose another voter. */
         QUORUM,
+        /** A member does not catch up by the leader's snapshots. */
+        SNAPSHOT,
         STOPPED,
         /** A bundle is missing or has failed. */
         BUNDLES,

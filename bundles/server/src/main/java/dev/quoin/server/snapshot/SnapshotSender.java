@@ -1,5 +1,6 @@
 package dev.quoin.server.snapshot;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreFiles;
@@ -41,6 +42,9 @@ public final class SnapshotSender implements AutoCloseable {
     /** The most concurrent transfers. Each pins a state, and reads all of it. */
     private static final int UNDER_WAY_MAX = 2;
 
+    /** A store's files are sent unless they exceed 2.5 times its records by this much, as they do after a long read. */
+    private static final long UNUSED_BYTES_MAX = 64L << 20;
+
     private final PeerTransport transport;
     private final DatabaseImages images;
     private final Supplier<StateStore> store;
@@ -49,6 +53,7 @@ public final class SnapshotSender implements AutoCloseable {
     private final MemberExecutors.Pool pool;
     private final Set<Long> receivers = new HashSet<>();
     private final TransferPauses pauses;
+    private final RepeatedTransfers repeated;
     private @Nullable RaftLoop loop;
     private @Nullable Pinning pinning;
 
@@ -70,6 +75,7 @@ public final class SnapshotSender implements AutoCloseable {
             Clock clock,
             MemberExecutors executors) {
         this.pauses = new TransferPauses(clock);
+        this.repeated = new RepeatedTransfers(clock);
         this.transport = transport;
         this.images = images;
         this.store = store;
@@ -93,7 +99,7 @@ public final class SnapshotSender implements AutoCloseable {
             loop().snapshotSent(message.to(), false);
             return;
         }
-        if (store.get().fileFormat() == null) {
+        if (store.get().fileFormat() == null || !hasCompactFiles()) {
             loop().betweenApplies(() -> pin(message, Optional.empty()));
         } else {
             var unused =
@@ -107,15 +113,22 @@ public final class SnapshotSender implements AutoCloseable {
             if (!receivers.remove(receiver)) {
                 return;
             }
+            String reason = repeated.ended(receiver, received);
             if (received) {
                 pauses.succeeded(receiver);
             } else {
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", MemberIds.hex(receiver))
+                        .addKeyValue("reason", reason)
                         .addKeyValue("retry-after", pauses.failed(receiver).toSeconds() + "s")
                         .log("a member cannot catch up until it has received a snapshot");
             }
         }
+    }
+
+    /** Returns which members do not catch up by their snapshots and why, or the empty string. Any thread. */
+    public synchronized String problem() {
+        return repeated.problem();
     }
 
     @Override
@@ -124,7 +137,32 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     private synchronized boolean begin(long receiver) {
-        return receivers.size() < UNDER_WAY_MAX && pauses.allow(receiver) && receivers.add(receiver);
+        boolean begins = receivers.size() < UNDER_WAY_MAX && pauses.allow(receiver) && receivers.add(receiver);
+        if (begins) {
+            repeated.began(receiver);
+        }
+        return begins;
+    }
+
+    private synchronized void readFailed(long receiver, Throwable why) {
+        repeated.readFailed(receiver, String.valueOf(why.getMessage()));
+    }
+
+    /** The transport reports only that a transfer has failed, so this records why the store could not be read. */
+    private PinnedCargo.Content watched(long receiver, PinnedCargo.Content content) {
+        return (target, progress) -> {
+            try {
+                content.writeTo(target, progress);
+            } catch (BackendException e) {
+                readFailed(receiver, e);
+                throw e;
+            }
+        };
+    }
+
+    /** The receiver's disk and the link would otherwise have to take what a long read has kept. */
+    private boolean hasCompactFiles() {
+        return store.get().sizeOnDisk() <= store.get().sizeInUse() / 2 * 5 + UNUSED_BYTES_MAX;
     }
 
     private void pin(Message message, Optional<String> format) {
@@ -150,7 +188,7 @@ public final class SnapshotSender implements AutoCloseable {
                 () -> {
                     StoredBytes tree = trees.spool(state.tree());
                     spooled.set(tree);
-                    SnapshotCargo cargo = cargo(state, format, tree);
+                    SnapshotCargo cargo = cargo(message.to(), state, format, tree);
                     LOG.atInfo()
                             .addKeyValue("snapshot-index", state.point().index())
                             .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
@@ -167,16 +205,16 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     /** The store's files and key index if the receiver has their format; else a bbolt file, which is what etcd sends. */
-    private SnapshotCargo cargo(PinnedState state, Optional<String> format, StoredBytes tree) throws IOException {
+    private SnapshotCargo cargo(long receiver, PinnedState state, Optional<String> format, StoredBytes tree) throws IOException {
         BackendSnapshot pinned = state.pinned();
         StoreFiles files = format.isPresent() ? pinned.files() : null;
         if (files != null && files.format().equals(format.get())) {
             IndexImage index = state.index();
             PinnedCargo.Content stream = (target, progress) -> StoreStream.write(files, index, target, progress);
-            return new PinnedCargo(StoreStream.MEDIA_TYPE, files.size(), stream, pinned, tree);
+            return new PinnedCargo(StoreStream.MEDIA_TYPE, files.size(), watched(receiver, stream), pinned, tree);
         }
         DatabaseImage image = images.prepare(pinned);
-        return new PinnedCargo(SnapshotCargo.DATABASE, image.size(), image::writeTo, pinned, tree);
+        return new PinnedCargo(SnapshotCargo.DATABASE, image.size(), watched(receiver, image::writeTo), pinned, tree);
     }
 
     private void failed(Message message, @Nullable Throwable why) {
@@ -184,6 +222,9 @@ public final class SnapshotSender implements AutoCloseable {
                 .setCause(why)
                 .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
                 .log("no snapshot can be sent now");
+        if (why instanceof BackendException) {
+            readFailed(message.to(), why);
+        }
         ended(message.to(), false);
         loop().snapshotSent(message.to(), false);
     }
