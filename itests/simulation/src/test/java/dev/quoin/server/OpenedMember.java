@@ -165,6 +165,10 @@ public final class OpenedMember {
         return member.services().automatic().problem().map(Problem::text).orElse("");
     }
 
+    public String snapshotProblem() {
+        return member.peers().snapshotProblem();
+    }
+
     public String membershipWarning() {
         return member.services().automatic().warning();
     }

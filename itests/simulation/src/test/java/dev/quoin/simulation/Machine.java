@@ -541,6 +541,10 @@ final class Machine {
         return search;
     }
 
+    MachineStore store() {
+        return store;
+    }
+
     MachineClock clock() {
         return clock;
     }

@@ -1,5 +1,6 @@
 package dev.quoin.simulation;
 
+import java.util.function.Supplier;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
@@ -34,6 +35,7 @@ final class MachineStore implements ActiveBackend {
     private @Nullable OpenStore left;
     private @Nullable OpenStore active;
     private boolean replaced;
+    private @Nullable Supplier<DiskShares.Files> newFiles;
 
     /**
      * @param durable whether it keeps anything when its process ends
@@ -42,6 +44,11 @@ final class MachineStore implements ActiveBackend {
     MachineStore(boolean durable, boolean filed) {
         this.durable = durable;
         this.filed = filed;
+    }
+
+    /** Makes each store that is opened from now on count its files, if it is durable. */
+    void countFiles(Supplier<DiskShares.Files> files) {
+        newFiles = durable ? files : null;
     }
 
     /** A process begins, which sees the machine's disk so. */
@@ -179,6 +186,7 @@ final class MachineStore implements ActiveBackend {
         private final KeptStore kept;
         private final boolean filed;
         private final Pairs live;
+        private final DiskShares.@Nullable Files files = newFiles == null ? null : newFiles.get();
         private @Nullable Txn open;
         private boolean closed;
 
@@ -225,6 +233,9 @@ final class MachineStore implements ActiveBackend {
             public void end() {
                 open = null;
                 kept.ended(writes);
+                if (files != null) {
+                    files.written(OpenStore.this);
+                }
             }
         }
 
@@ -235,7 +246,15 @@ final class MachineStore implements ActiveBackend {
 
         @Override
         public BackendSnapshot pin() {
-            return filed ? new FiledPairs(live.copy()) : live.copy();
+            BackendSnapshot state = filed ? new FiledPairs(live.copy()) : live.copy();
+            return files == null ? state : files.pin(state);
+        }
+
+        @Override
+        public void checkpointBy(Checkpoint checkpoint) {
+            if (files != null) {
+                files.serve();
+            }
         }
 
         @Override

@@ -115,6 +115,13 @@ final class MachineTransport implements PeerTransport {
 
     @Override
     public void sendSnapshot(Message message, SnapshotCargo cargo) {
+        world.diskShares()
+                .ifPresentOrElse(
+                        shares -> shares.readSlowly(process, () -> readAndSend(message, cargo)),
+                        () -> readAndSend(message, cargo));
+    }
+
+    private void readAndSend(Message message, SnapshotCargo cargo) {
         long to = message.to();
         Peer peer = peers.get(to);
         String mediaType = cargo.mediaType();

@@ -24,6 +24,10 @@ enum Violation {
     VOTED_TWICE,
     /** A member gave up though nothing is wrong with its machine. */
     GAVE_UP,
+    /** A member's store takes more than its share of the disk. */
+    DISK_SHARE,
+    /** A read of a store was ended though the disk had room for what it kept. */
+    READ_ENDED_WITHOUT_NEED,
     /** A member does not start though nothing is wrong with its directory. */
     DOES_NOT_START,
     /** A member starts though its log says that entries are missing which were committed. */

@@ -47,6 +47,7 @@ final class World {
     private final Levels levels;
     private @Nullable V2Workload v2;
     private @Nullable WalReads walReads;
+    private @Nullable DiskShares diskShares;
     private boolean peace;
     private long numbers;
     private long thresholdSeed;
@@ -110,6 +111,16 @@ final class World {
         thresholdSeed = WalReads.thresholdSeed(random);
         walReads = new WalReads(this, new Random(random.nextLong()));
         return walReads;
+    }
+
+    /** Gives the stores tiny shares of the disk, and makes their readers slow. Before {@link #run}. */
+    DiskShares addDiskShares() {
+        diskShares = new DiskShares(this, new Random(random.nextLong()));
+        return diskShares;
+    }
+
+    Optional<DiskShares> diskShares() {
+        return Optional.ofNullable(diskShares);
     }
 
     Optional<WalReads> walReads() {

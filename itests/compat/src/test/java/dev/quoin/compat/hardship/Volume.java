@@ -22,9 +22,14 @@ final class Volume implements Closeable {
     }
 
     static Volume mount(Path directory) throws IOException {
+        return mount(directory, SIZE);
+    }
+
+    /** @param size in the syntax of tmpfs */
+    static Volume mount(Path directory, String size) throws IOException {
         Files.createDirectories(directory);
         // cat ends with this JVM, which holds its standard input.
-        String script = "mount -t tmpfs -o size=" + SIZE + ",mode=700 tmpfs \"$0\" && echo volume is ready && exec cat";
+        String script = "mount -t tmpfs -o size=" + size + ",mode=700 tmpfs \"$0\" && echo volume is ready && exec cat";
         Program holder = Program.start(
                 new ProcessBuilder("unshare", "--map-root-user", "--mount", "sh", "-c", script, directory.toString()),
                 Path.of(directory + ".log"));
@@ -63,6 +68,24 @@ final class Volume implements Closeable {
     void repair() throws IOException {
         run("mount -o remount,rw,size=" + SIZE + " \"$PWD\" && rm -f other"
                 + " && find . -ignore_readdir_race -type f -perm 000 -exec chmod 600 {} +");
+    }
+
+    /** Installs a bundle for the member. */
+    void install(Path jar) throws IOException {
+        run("mkdir -p quoin.bundles && cp '" + jar + "' quoin.bundles/");
+    }
+
+    /** The bytes that a file takes, or 0 if there is none. */
+    long bytes(String file) {
+        return seenFromHere().resolve(file).toFile().length();
+    }
+
+    long freeBytes() {
+        return seenFromHere().toFile().getUsableSpace();
+    }
+
+    private Path seenFromHere() {
+        return Path.of("/proc/" + holder.pid() + "/root" + directory.toAbsolutePath());
     }
 
     void wipe() throws IOException {
