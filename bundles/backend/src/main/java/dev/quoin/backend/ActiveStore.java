@@ -149,7 +149,8 @@ final class ActiveStore implements ActiveBackend {
     }
 
     private BufferedStore start(OpenEngine engine, StoreDirectory directory) throws BackendException {
-        BufferedStore started = BufferedStore.start(engine, directory, batching, meters, limiter, diskSettings, this::closed);
+        BufferedStore started =
+                BufferedStore.start(engine, directory, batching, meters, limiter, diskSettings, this::closed);
         started.closeWithin(closeMillisMax);
         return started;
     }

@@ -64,7 +64,12 @@ final class BufferedStore implements StateStore {
     private volatile long closeMillisMax = Long.MAX_VALUE;
 
     private BufferedStore(
-            BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters, RateLimiter limiter, DiskShare share) {
+            BatchQueue queue,
+            EngineWriter writer,
+            StoreDirectory directory,
+            StoreMeters meters,
+            RateLimiter limiter,
+            DiskShare share) {
         this.limiter = limiter;
         this.share = share;
         this.queue = queue;

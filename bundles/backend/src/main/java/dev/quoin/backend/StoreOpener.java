@@ -1,11 +1,11 @@
 package dev.quoin.backend;
 
-import dev.quoin.backend.directory.StartReserve;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CopiedFiles;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.StartReserve;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.GuardedFactory;
 import org.jspecify.annotations.Nullable;

@@ -87,7 +87,10 @@ record MemberHealth(EtcdServer member) implements Health {
 
     /** Returns the warnings about the cluster's voters, for the status and for an application that embeds the member. */
     List<Problem> voterWarnings() {
-        return Stream.of(Code.QUORUM.with(quorumWarning()), Code.MEMBERSHIP.with(membershipWarning()), Code.SNAPSHOT.with(snapshotProblem()))
+        return Stream.of(
+                        Code.QUORUM.with(quorumWarning()),
+                        Code.MEMBERSHIP.with(membershipWarning()),
+                        Code.SNAPSHOT.with(snapshotProblem()))
                 .filter(warning -> !warning.text().isEmpty())
                 .toList();
     }

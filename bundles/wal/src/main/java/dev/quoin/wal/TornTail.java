@@ -1,12 +1,12 @@
 package dev.quoin.wal;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Cuts off a torn last record. The segment is first copied to {@code .broken}, if the disk can spare that: a full disk tears

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
+import dev.quoin.env.fixture.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package dev.quoin.simulation;
 
-import java.util.function.Supplier;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A machine's storage engine. It outlives processes, and loses what its contract lets it lose. */

@@ -1,15 +1,15 @@
 package dev.quoin.backend.mvstore;
 
-import java.util.Arrays;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.List;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.SFChunk;
@@ -144,7 +144,8 @@ final class ChunkFile extends SingleFileStore {
     boolean rewriteSparseChunks(int bytesMax, int livePercentMax) {
         long room = calls.usableBytes(file) / 2;
         if (room < bytesMax) {
-            room = Math.max(room, Arrays.stream(widestGapsBefore(chunksInOrder())).max().orElse(0) / 5 * 4);
+            room = Math.max(
+                    room, Arrays.stream(widestGapsBefore(chunksInOrder())).max().orElse(0) / 5 * 4);
         }
         return rewriteChunks((int) Math.min(bytesMax, room), livePercentMax);
     }

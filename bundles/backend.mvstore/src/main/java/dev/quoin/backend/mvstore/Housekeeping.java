@@ -105,7 +105,8 @@ final class Housekeeping {
 
     private boolean rewrite(int bytesMax) {
         AtomicBoolean changed = new AtomicBoolean();
-        store.executeFilestoreOperation(() -> changed.set((filledPercent < FILLED_PERCENT_MIN && file.rewriteLastChunks(bytesMax))
+        store.executeFilestoreOperation(() -> changed.set((filledPercent < FILLED_PERCENT_MIN
+                        && file.rewriteLastChunks(bytesMax))
                 || (chunksLivePercent < LIVE_PERCENT_MIN && file.rewriteSparseChunks(bytesMax, LIVE_PERCENT_MIN))));
         if (changed.get()) {
             commit();

@@ -1,7 +1,7 @@
 package dev.quoin.backend.mvstore;
 
-import java.io.File;
 import dev.quoin.api.env.Disk;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package dev.quoin.backend.migration;
 
-import dev.quoin.backend.pin.Pins;
-import dev.quoin.backend.pin.RevocableSnapshot;
-import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.backend.buffer.EngineWriter;
 import dev.quoin.backend.directory.Marker;
+import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.EngineFaultException;
 import dev.quoin.backend.engine.GuardedFactory;
+import dev.quoin.backend.pin.Pins;
+import dev.quoin.backend.pin.RevocableSnapshot;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

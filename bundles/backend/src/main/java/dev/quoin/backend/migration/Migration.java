@@ -1,6 +1,5 @@
 package dev.quoin.backend.migration;
 
-import dev.quoin.backend.pin.Pins;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.MoveProgress;
@@ -14,6 +13,7 @@ import dev.quoin.backend.buffer.WriterWork;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.engine.GuardedFactory;
+import dev.quoin.backend.pin.Pins;
 import dev.quoin.common.errors.SafeCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package dev.quoin.backend.pin;
 
-import java.util.function.Supplier;
 import dev.quoin.api.backend.BackendSnapshot;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Ends whatever keeps a store's old data on the disk, before that data fills it. A <em>pin</em> is an open snapshot or a running

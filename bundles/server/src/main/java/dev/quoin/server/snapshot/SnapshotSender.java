@@ -205,7 +205,8 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     /** The store's files and key index if the receiver has their format; else a bbolt file, which is what etcd sends. */
-    private SnapshotCargo cargo(long receiver, PinnedState state, Optional<String> format, StoredBytes tree) throws IOException {
+    private SnapshotCargo cargo(long receiver, PinnedState state, Optional<String> format, StoredBytes tree)
+            throws IOException {
         BackendSnapshot pinned = state.pinned();
         StoreFiles files = format.isPresent() ? pinned.files() : null;
         if (files != null && files.format().equals(format.get())) {

@@ -155,7 +155,8 @@ class SmallDiskTest {
                     .getHeader()
                     .getRevision();
             client.keyValues()
-                    .compact(CompactionRequest.newBuilder().setRevision(revision).build());
+                    .compact(
+                            CompactionRequest.newBuilder().setRevision(revision).build());
             client.maintenance()
                     .withDeadlineAfter(5, TimeUnit.MINUTES)
                     .defragment(DefragmentRequest.getDefaultInstance());
