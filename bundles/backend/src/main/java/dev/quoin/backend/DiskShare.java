@@ -56,7 +56,8 @@ final class DiskShare {
     private Pins.Usage usage() {
         Sizes sizes = writer.sizes();
         return writer.factory().durable()
-                ? new Pins.Usage(writer.directory(), writer.sizeOnDisk(), sizes.inUse(), sizes.total())
-                : new Pins.Usage(writer.directory(), 0, 0, sizes.total());
+                ? new Pins.Usage(
+                        writer.directory(), writer.sizeOnDisk(), sizes.inUse(), sizes.total(), writer.bytesWritten())
+                : new Pins.Usage(writer.directory(), 0, 0, sizes.total(), writer.bytesWritten());
     }
 }

@@ -73,6 +73,15 @@ class DiskShareTest extends ThreeEngines {
         store.commit(Durability.SYNCED);
     }
 
+    private void writeMebibytes(int mebibytes) throws BackendException {
+        for (int written = 0; written < mebibytes; written += 4) {
+            StoreTxn txn = store.begin();
+            txn.put(Bucket.ALARM, Transactions.INDEX, new byte[(int) (4 * MIB)]);
+            txn.end();
+            store.commit(Durability.BUFFERED);
+        }
+    }
+
     private static void assertReadable(BackendSnapshot pinned) throws BackendException {
         assertThat(pinned.count(Bucket.KEY)).isPositive();
     }
@@ -144,6 +153,20 @@ class DiskShareTest extends ThreeEngines {
         }
     }
 
+    /** The files do not grow when the engine frees as much of an earlier read as this one keeps. */
+    @Test
+    void theWritesDuringAReadCountOnlyWhileTheFilesExceedTheirShare() throws Exception {
+        growTo(364);
+        try (BackendSnapshot pinned = store.pin()) {
+            writeMebibytes(20);
+            assertReadable(pinned);
+
+            growTo(365);
+
+            assertEnded(pinned, "may take only");
+        }
+    }
+
     @Test
     void theReadsOfAStartAreNeverEnded() throws Exception {
         store.close();
@@ -209,14 +232,7 @@ class DiskShareTest extends ThreeEngines {
     @Test
     void aSwitchIsCanceledWhenItsQueueExceedsTheShare() throws Exception {
         growTo(350);
-        StoreMove move = switchThatWaitsAfter(() -> {
-            for (int i = 0; i < 12; i++) {
-                StoreTxn txn = store.begin();
-                txn.put(Bucket.ALARM, Transactions.INDEX, new byte[(int) (4 * MIB)]);
-                txn.end();
-                store.commit(Durability.BUFFERED);
-            }
-        });
+        StoreMove move = switchThatWaitsAfter(() -> writeMebibytes(48));
 
         assertThatThrownBy(move::await).hasMessageContaining("old data on the disk");
         Transactions.awaitFiles(root, "active", "xodus-1");

@@ -108,7 +108,7 @@ final class DiskShares {
         }
 
         private Pins.Usage usage() {
-            return new Pins.Usage(STORE, bytes(), 0, 0);
+            return new Pins.Usage(STORE, bytes(), 0, 0, written);
         }
 
         /** Called after each transaction, which is a batch here. */

@@ -9,6 +9,7 @@ import dev.quoin.backend.size.Sizes;
 import dev.quoin.common.errors.SafeCaller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class EngineWriter {
 
     private volatile @Nullable Long busySinceNanos;
     private volatile long sizeOnDisk;
+    private final AtomicLong bytesWritten = new AtomicLong();
     private volatile Sizes sizes;
     private volatile GuardedFactory factory;
     private volatile String directory;
@@ -102,6 +104,11 @@ public final class EngineWriter {
 
     public String engineName() {
         return factory.name();
+    }
+
+    /** The bytes of all batches that have been applied. Any thread. */
+    public long bytesWritten() {
+        return bytesWritten.get();
     }
 
     /** The name of the directory that is written now. Any thread. */
@@ -171,6 +178,7 @@ public final class EngineWriter {
         syncedNanos = sync ? done : syncedNanos;
         meters.committed(done - begun);
         written = true;
+        bytesWritten.addAndGet(batch.bytes());
         if (sync) {
             recordFirstSync();
         }

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Ends whatever keeps a store's old data on the disk, before that data fills it. A <em>pin</em> is an open snapshot or a running
- * migration. Its cost is the growth of the store's unused bytes from their lowest point since it began, plus its own files.
+ * migration. Its cost is the growth of the store's unused bytes from their lowest point since it began, plus its own files. The end of an older
+ * pin hides some of that growth, so all that has been written since it began counts too, as far as the store has unused bytes.
  *
  * <p>A pin that costs more than {@link #COST_BYTES_MIN} is ended when the store's files exceed their {@link #share}, or when the disk
  * has less than {@link #FREE_BYTES_MIN} free. Time does not count, so a reader of a quiet store may be as slow as it likes. A pin
@@ -44,8 +45,9 @@ public final class Pins {
      *
      * @param store the name of its directory
      * @param total its highest size in use, which exceeds a quota that was lowered
+     * @param written the bytes of all batches since the store was opened
      */
-    public record Usage(String store, long onDisk, long inUse, long total) {
+    public record Usage(String store, long onDisk, long inUse, long total, long written) {
         long unused() {
             return onDisk - inUse;
         }
@@ -146,7 +148,9 @@ public final class Pins {
         private long measure(Usage now) {
             long own = ownBytes.getAsLong();
             lowestUnused = Math.min(lowestUnused, now.unused());
-            cost = own + (store.equals(now.store()) ? now.unused() - lowestUnused : atStart.onDisk());
+            long written = Math.min(now.written() - atStart.written(), now.unused());
+            long kept = Math.max(now.unused() - lowestUnused, written);
+            cost = own + (store.equals(now.store()) ? kept : atStart.onDisk());
             return own;
         }
 
