@@ -89,10 +89,14 @@ class SmallDiskTest {
                     assertThat(leader.wholeLog()).containsPattern("a member cannot catch up.*old data on the disk");
                 }
                 Download quiet = new Download(downloading);
-                cluster.links().heal();
-                assertThat(cluster.hash()).isNotEmpty();
                 quiet.read(Long.MAX_VALUE);
                 assertThat(quiet.failure).isEmpty();
+
+                // Neither a learner nor a compacted revision gives a hash.
+                cluster.links().heal();
+                put(client, "last");
+                cluster.promote(learner, leader);
+                assertThat(cluster.hash()).isNotEmpty();
             }
         }
     }
