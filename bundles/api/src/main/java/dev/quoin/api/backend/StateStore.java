@@ -38,7 +38,8 @@ public interface StateStore extends AutoCloseable {
 
     /**
      * Returns a snapshot that contains all transactions ended before the call, and blocks until they are written to the
-     * engine. The calling thread must not have a transaction open. The caller closes the snapshot.
+     * engine. The calling thread must not have a transaction open. The caller closes the snapshot. A serving member ends a
+     * snapshot whose old data would fill the disk; its reads then throw a {@link BackendException} that says so.
      */
     BackendSnapshot pin() throws BackendException;
 
