@@ -65,6 +65,8 @@ public final class Main {
             System.out.flush();
             return command.status();
         }
+        // The table of memory shares then keeps no room for a log and a store.
+        System.setProperty("quoin.proxy", "true");
         LogSettings logging = start.get().logging();
         logging.to(System.getProperties());
         return start.get().plan().run(prepare(), LaunchLog.of(EtcdLog::open, logging));

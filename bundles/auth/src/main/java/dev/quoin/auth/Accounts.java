@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.auth.AuthState;
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.authpb.Role;
 import dev.quoin.rpc.authpb.User;
@@ -21,7 +21,7 @@ final class Accounts implements AuthState {
     /** The order of the names' UTF-8 bytes, which is how etcd sorts them. */
     static final Comparator<String> NAME_ORDER = (a, b) -> Arrays.compareUnsigned(a.getBytes(UTF_8), b.getBytes(UTF_8));
 
-    private static final long USER_CACHE_BYTES = MemberJvm.heapBytes() / 64;
+    private static final long USER_CACHE_BYTES = MemoryShare.PERMISSIONS.bytes();
 
     private final boolean enabled;
     private final long revision;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import dev.quoin.api.auth.AuditLog;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.FileModes;
 import java.io.IOException;
@@ -36,17 +37,24 @@ import org.slf4j.LoggerFactory;
  */
 class AuditFile implements AuditLog, AutoCloseable {
     static final int QUEUED_MAX = 20_000;
+    static final long QUEUED_BYTES_MAX = MemoryShare.AUDIT_RECORDS.bytes();
     static final int FIELD_CHARS_MAX = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
     private static final long POLL_MILLIS = 100;
     private static final long CLOSE_MILLIS = 2_000;
 
-    private record Event(long millis, String user, String subject, String action, String target, String error) {}
+    private record Event(long millis, String user, String subject, String action, String target, String error) {
+        /** About what the record takes on the heap. */
+        long bytes() {
+            return 128L + user.length() + subject.length() + action.length() + target.length() + error.length();
+        }
+    }
 
     private final Path file;
     private final Clock clock;
     private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
     private final Thread writer = new Thread(this::run, "quoin-audit");
     private volatile boolean closed;
@@ -78,8 +86,9 @@ class AuditFile implements AuditLog, AutoCloseable {
 
     @Override
     public void add(String user, String subject, String action, String target, String error) {
-        if (!queue.offer(
-                new Event(clock.wallMillis(), cut(user), cut(subject), cut(action), cut(target), cut(error)))) {
+        Event event = new Event(clock.wallMillis(), cut(user), cut(subject), cut(action), cut(target), cut(error));
+        if (queuedBytes.addAndGet(event.bytes()) > QUEUED_BYTES_MAX || !queue.offer(event)) {
+            queuedBytes.addAndGet(-event.bytes());
             lost.incrementAndGet();
         }
     }
@@ -105,6 +114,7 @@ class AuditFile implements AuditLog, AutoCloseable {
             List<Event> batch = new ArrayList<>(List.of(first));
             queue.drainTo(batch);
             write(batch);
+            queuedBytes.addAndGet(-batch.stream().mapToLong(Event::bytes).sum());
         }
     }
 

@@ -70,6 +70,27 @@ class AuditFileTest {
         assertThat(Files.readString(file)).hasLineCount(2).containsSubsequence("AuthEnable", "2 records were lost");
     }
 
+    @Test
+    void longRecordsFillTheShareOfTheHeapAndFreeItWhenTheyAreWritten() throws Exception {
+        Path file = directory.resolve("audit.log");
+        String field = "k".repeat(AuditFile.FIELD_CHARS_MAX);
+        long fitting = AuditFile.QUEUED_BYTES_MAX / (128 + 5 * field.length());
+        try (AuditFile log = new AuditFile(file, new ManualClock())) {
+            for (long i = 0; i < fitting + 3; i++) {
+                log.add(field, field, field, field, field);
+            }
+            log.writeNextBatch();
+            Files.move(file, directory.resolve("audit.log.1"));
+            log.add(field, field, field, field, field);
+            log.writeNextBatch();
+        }
+        assertThat(Files.readAllLines(directory.resolve("audit.log.1")))
+                .last()
+                .asString()
+                .contains("\"3 records were lost");
+        assertThat(Files.readString(file)).hasLineCount(1).doesNotContain("lost");
+    }
+
     @ParameterizedTest
     @CsvSource({"-1,0", "0,0", "10,10"})
     void aPartialWriteDamagesNoOtherRecord(int bytesAfterFirstLine, int tornBytes) throws Exception {

@@ -1,7 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.common.netty.Gate;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.Spool;
@@ -61,7 +61,7 @@ final class Endpoint implements AutoCloseable {
         this.clientLimits = TransferLimits.clients(2 * settings.limits().messageBytesMax(), context.budget());
         this.admitted = ConnectionLimit.of(
                 settings.clientConnectionsMax(),
-                MemberJvm.heapBytes(),
+                MemoryShare.CONNECTIONS.bytes(),
                 context.budget()::spareHeapBytes,
                 OpenFileLimits.ofProcess(),
                 context.metering()::meters);

@@ -6,6 +6,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Changes extends AbstractList<KeyValue> implements RandomAccess {
     /** The heap that the deletions of one store transaction may take. */
-    static final Threshold DELETION_BYTES_MAX = Threshold.bytes("kept-deletions", 4 << 20);
+    static final Threshold DELETION_BYTES_MAX = Threshold.bytes("kept-deletions", (int) MemoryShare.DELETIONS.bytes());
 
     /** The heap of a deletion in addition to its key. */
     private static final int DELETION_BYTES = 160;

@@ -6,6 +6,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.mvcc.index.KeyRevision;
 import dev.quoin.mvcc.values.ValueRing;
@@ -25,7 +26,8 @@ final class StoredHistory implements History {
     private static final Logger LOGGER = LoggerFactory.getLogger(StoredHistory.class);
 
     /** A revision that takes more heap than this is read from the store, one record at a time. */
-    private static final Threshold FROM_RING_BYTES_MAX = Threshold.bytes("revision-from-cache", 4 << 20);
+    private static final Threshold FROM_RING_BYTES_MAX =
+            Threshold.bytes("revision-from-cache", (int) MemoryShare.EVENT_BATCH.bytes());
 
     private static final int EVENT_BYTES = 160;
 

@@ -1,6 +1,7 @@
 package dev.quoin.mvcc;
 
 import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.mvcc.values.ValueRing;
 
 /** How much direct memory a store may take for values. */
@@ -19,14 +20,18 @@ record ValueMemory(int recentMebibytes, int rereadMebibytes) {
      */
     static ValueMemory of(KeyValueConfig config) {
         // Most of the direct memory is left to the connections.
-        int direct = (int) Math.min(Integer.MAX_VALUE, MemberJvm.directBytes().orElse(Long.MAX_VALUE) >> 20);
+        long direct = MemberJvm.directBytes().orElse(Long.MAX_VALUE);
         return new ValueMemory(
-                atMost(inRange("recent-values-mib", config.recent$_$values$_$mib()), direct / 5),
-                atMost(inRange("reread-values-mib", config.reread$_$values$_$mib()), direct / 16));
+                atMost(
+                        inRange("recent-values-mib", config.recent$_$values$_$mib()),
+                        MemoryShare.RECENT_VALUES.bytesOf(direct)),
+                atMost(
+                        inRange("reread-values-mib", config.reread$_$values$_$mib()),
+                        MemoryShare.REREAD_VALUES.bytesOf(direct)));
     }
 
-    private static int atMost(int mebibytes, int share) {
-        return Math.max(MEBIBYTES_MIN, Math.min(mebibytes, share));
+    private static int atMost(int mebibytes, long shareBytes) {
+        return (int) Math.max(MEBIBYTES_MIN, Math.min(mebibytes, shareBytes >> 20));
     }
 
     private static int inRange(String name, int mebibytes) {

@@ -30,11 +30,6 @@ final class EventHistory {
         this.bytesMax = bytesMax;
     }
 
-    /** The limit for a heap: a thirty-second of it, and at most 32 MiB, since each snapshot holds the events. */
-    static long bytesMax(long heapBytes) {
-        return Math.min(heapBytes / 32, 32 << 20);
-    }
-
     void add(V2Event event) {
         long size = Footprint.of(event);
         events.addLast(event);

@@ -5,6 +5,7 @@ import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class ReplicatedTrees implements V2Stores {
 
     ReplicatedTrees(Clock clock, long heapBytes) {
         this.clock = clock;
-        this.historyBytesMax = EventHistory.bytesMax(heapBytes);
+        this.historyBytesMax = MemoryShare.V2_EVENTS.bytesOf(heapBytes);
     }
 
     /** Metrics come and go without disturbing the trees. */

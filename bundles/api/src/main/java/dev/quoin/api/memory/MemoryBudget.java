@@ -1,6 +1,6 @@
 package dev.quoin.api.memory;
 
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,7 +22,7 @@ public final class MemoryBudget {
 
     /**
      * The budget of this process. Its limit is the smaller of a quarter of the heap and two thirds of the direct
-     * memory.
+     * memory, and less on a very small heap.
      */
     public static final MemoryBudget PROCESS = new MemoryBudget(processLimit());
 
@@ -45,10 +45,7 @@ public final class MemoryBudget {
     }
 
     private static long processLimit() {
-        long heap = MemberJvm.heapBytes();
-        // Without the JVM's option, direct memory may be as large as the heap.
-        long direct = MemberJvm.directBytes().orElse(heap);
-        return Math.min(heap / 4, direct / 3 * 2);
+        return Math.min(MemoryShare.CLIENTS.bytes(), MemoryShare.NETWORK.bytes());
     }
 
     /** Creates the account for one connection. Only its charges need to be closed, not the account itself. */

@@ -1,5 +1,6 @@
 package dev.quoin.backend.mvstore;
 
+import dev.quoin.api.shares.MemoryShare;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.h2.mvstore.MVStore;
@@ -8,7 +9,7 @@ import org.h2.mvstore.MVStore;
  * Makes room in the file: rewrites chunks of which little is live, a bounded number of bytes at a time, between two
  * batches. The writer's thread.
  *
- * <p>It rewrites chunks that are less than 80 % live, 4 to 16 MiB at a time, and pauses while a snapshot pins the
+ * <p>It rewrites chunks that are less than 80 % live, at most 16 MiB at a time, and pauses while a snapshot pins the
  * chunks that it rewrote last. The file shrinks only at its end, so while more than half of it is free, the last chunks are
  * rewritten first.
  */
@@ -21,9 +22,9 @@ final class Housekeeping {
     private static final int FILLED_PERCENT_MIN = 50;
 
     /** Bytes rewritten in one step, which the next batch waits for: twice what the batch before it wrote, within these limits. */
-    private static final int STEP_BYTES_MIN = 4 << 20;
+    private static final int STEP_BYTES_MAX = (int) (MemoryShare.MVSTORE_REWRITING.bytes() / 2);
 
-    private static final int STEP_BYTES_MAX = 16 << 20;
+    private static final int STEP_BYTES_MIN = Math.min(4 << 20, STEP_BYTES_MAX);
 
     /** A smaller file is left as it is. */
     private static final long FILE_BYTES_MIN = 16 << 20;

@@ -9,6 +9,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.SystemErrors;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class MvStoreBackend implements Backend {
     private static final String FILE = "store.mv";
 
     /** Pages kept on the heap: so few that those of reads at random are gone before the garbage collector has to move them. */
-    private static final int CACHE_MIB = 4;
+    private static final int CACHE_MIB = (int) (MemoryShare.ENGINE_CACHE.bytes() >> 20);
 
     private static final int VALUE_BYTES_MAX = 64 << 20;
 

@@ -1,7 +1,7 @@
 package dev.quoin.backend.xodus;
 
 import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -28,8 +28,8 @@ import jetbrains.exodus.io.RemoveBlockType;
  */
 final class FileCleaning {
 
-    /** The heap for one transaction. The minimum holds a file of large values. */
-    private static final long HEAP_BYTES_MAX = Math.max(12L << 20, MemberJvm.heapBytes() / 12);
+    /** The heap for one transaction. A file of large values may take several. */
+    private static final long HEAP_BYTES_MAX = MemoryShare.XODUS_CLEANING.bytes();
 
     private final EnvironmentImpl environment;
     private final UtilizationProfile utilization;

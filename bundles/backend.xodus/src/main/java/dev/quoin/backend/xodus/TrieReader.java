@@ -1,6 +1,6 @@
 package dev.quoin.backend.xodus;
 
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiFunction;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrieReader {
 
-    /** An inner node takes at most 2 KiB, so the cache takes at most 1/128 of the heap, and 32 MiB. */
-    private static final int CACHED_NODES = (int) Math.max(64, Math.min(16_384, MemberJvm.heapBytes() >> 18));
+    /** An inner node takes at most 2 KiB. */
+    private static final int CACHED_NODES = (int) (MemoryShare.XODUS_NODES.bytes() >> 11);
 
     private static final int CACHED_PREFIX_BYTES_MAX = 64;
     private static final int BUFFERS = 13;

@@ -1,12 +1,13 @@
 package dev.quoin.backend.xodus;
 
+import dev.quoin.api.shares.MemoryShare;
 import jetbrains.exodus.env.EnvironmentConfig;
 
 /** Xodus as a member wants it, with the reasons. */
 final class XodusSettings {
 
     /** Pages of the log on the heap, for commits and the cleaner. Snapshots read through a {@link TrieReader}. */
-    private static final long CACHE_BYTES = 4L << 20;
+    private static final long CACHE_BYTES = MemoryShare.ENGINE_CACHE.bytes();
 
     /** Pages are small, because deletions read nodes at random addresses. */
     static final int CACHE_PAGE_BYTES = 4 << 10;

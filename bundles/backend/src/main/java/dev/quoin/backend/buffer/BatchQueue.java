@@ -40,6 +40,7 @@ public final class BatchQueue {
     /** When the writer's last wait ends without a signal. A busy writer needs none: it looks at the open batch before it waits. */
     private long wakeNanos = System.nanoTime();
 
+    private long sealedBytes;
     private long sealedCount;
     private long appliedCount;
     private long syncedCount;
@@ -85,7 +86,7 @@ public final class BatchQueue {
         lockOutsideTransaction();
         boolean entered = false;
         try {
-            await(() -> !spilling && sealed.size() < Batching.PENDING_BATCHES_MAX);
+            await(this::hasRoom);
             checkUsable();
             if (current.isEmpty()) {
                 current.begin(System.nanoTime());
@@ -97,6 +98,10 @@ public final class BatchQueue {
                 lock.unlock();
             }
         }
+    }
+
+    private boolean hasRoom() {
+        return !spilling && sealed.size() < Batching.PENDING_BATCHES_MAX && sealedBytes < Batching.PENDING_BYTES_MAX;
     }
 
     /** Seals the appended records of the open batch, and returns the buffer in which the open transaction continues. */
@@ -148,7 +153,7 @@ public final class BatchQueue {
         boolean entered = false;
         try {
             entered = lock.tryLock(REST_MILLIS_MAX, TimeUnit.MILLISECONDS);
-            return entered && !spilling && sealed.size() < Batching.PENDING_BATCHES_MAX && failure == null && !closing;
+            return entered && hasRoom() && failure == null && !closing;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -212,6 +217,7 @@ public final class BatchQueue {
 
     private void seal(WriteBuffer batch, WriteBuffer next) {
         sealed.addFirst(batch);
+        sealedBytes += batch.bytes();
         sealedCount++;
         current = next;
         view = new View(current, sealed, view.engine());
@@ -317,7 +323,7 @@ public final class BatchQueue {
     /** Records that the oldest sealed batch is applied; {@code engine} is the snapshot after it. */
     void applied(SharedSnapshot engine) {
         locked(() -> {
-            sealed.removeLast();
+            sealedBytes -= sealed.removeLast().bytes();
             appliedCount++;
             refreshed(engine);
             for (Iterator<Pin> i = pins.iterator(); i.hasNext(); ) {

@@ -1,5 +1,6 @@
 package dev.quoin.backend.buffer;
 
+import dev.quoin.api.shares.MemoryShare;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,11 +12,14 @@ import java.util.concurrent.TimeUnit;
  */
 public record Batching(long intervalNanos, long smallIntervalNanos, int operationsMax) {
 
-    /** Bytes in a batch at which it is sealed too, so that large values do not pile up on the heap. */
-    static final long BYTES_MAX = 8L << 20;
-
     /** Maximum sealed batches that the engine has not applied; at this number new transactions wait. */
     public static final int PENDING_BATCHES_MAX = 4;
+
+    /** They also wait at this size of the sealed batches. The rest of the share is for the transaction that is admitted last. */
+    static final long PENDING_BYTES_MAX = MemoryShare.BATCHES.bytes() - MemoryShare.LARGEST_ENTRY_BYTES;
+
+    /** Bytes in a batch at which it is sealed too, so that large values do not pile up on the heap. */
+    static final long BYTES_MAX = PENDING_BYTES_MAX / PENDING_BATCHES_MAX;
 
     /**
      * The store's sizes, and with them the quota, lag by a batch that waits. So a batch is small if it is below one of etcd's pages, which

@@ -14,7 +14,7 @@ public final class BufferedTxn implements StoreTxn {
     /** A transaction spills whenever it has appended this many records, or {@link #SPILL_BYTES}. */
     private static final int SPILL_RECORDS = 10_000;
 
-    private static final long SPILL_BYTES = 4 << 20;
+    private static final long SPILL_BYTES = Batching.BYTES_MAX / 2;
 
     private final BatchQueue queue;
     private WriteBuffer buffer;

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.WriteBatch;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.backend.buffer.ChecksummedBatch;
 import dev.quoin.backend.buffer.WriteBuffer;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TeeQueue implements AutoCloseable {
 
-    static final long MEMORY_BYTES_MAX = 16L << 20;
+    static final long MEMORY_BYTES_MAX = MemoryShare.BATCHES_FOR_COPY.bytes();
 
     /** The file is synced in pieces, or the kernel would write it back all at once and stall the WAL. */
     static final long UNSYNCED_BYTES_MIN = 256L << 10;

@@ -85,12 +85,12 @@ public final class ConnectionLimit {
     /**
      * Returns limits under which no kind takes the descriptors that are reserved for the store or for another kind.
      *
-     * @param configured the value of {@code --max-client-connections}; with 0, connections may take three eighths of the heap
+     * @param configured the value of {@code --max-client-connections}; with 0, connections may take {@code shareBytes} of the heap
      * @param spareHeapBytes the heap from which they may borrow beyond that
      */
     public static Kinds of(
             int configured,
-            long heapBytes,
+            long shareBytes,
             LongSupplier spareHeapBytes,
             OpenFileLimits files,
             Supplier<Meters> meters) {
@@ -103,7 +103,7 @@ public final class ConnectionLimit {
                             "--max-client-connections is lowered to leave files for the store; raise the limit on open files");
         }
         int clients = configured > 0 ? configured : Integer.MAX_VALUE;
-        long clientBytes = configured > 0 ? Long.MAX_VALUE : heapBytes / 8 * 3;
+        long clientBytes = configured > 0 ? Long.MAX_VALUE : shareBytes;
         Semaphore shared = new Semaphore(files.sharedConnections());
         ConnectionLimit peer = internal(new ListenerMeters("peer", meters), files.reservedForPeers(), shared);
         ConnectionLimit metrics = internal(new ListenerMeters("metrics", meters), files.reservedForMetrics(), shared);

@@ -3,6 +3,7 @@ package dev.quoin.endpoint.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.os.OpenFileLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -82,7 +83,11 @@ class ConnectionLimitTest {
     @Test
     void aPlainConnectionCountsHalfAsMuchAsOneWithTls() {
         ConnectionLimit clients = ConnectionLimit.of(
-                        0, 3_608L << 16, () -> 0, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
+                        0,
+                        MemoryShare.CONNECTIONS.bytesOf(3_608L << 16),
+                        () -> 0,
+                        new OpenFileLimits(65_536, 2),
+                        () -> Meters.NONE)
                 .client();
         assertThat(fill(clients, true)).isEqualTo(3_608);
         clients.release(true);
@@ -93,7 +98,11 @@ class ConnectionLimitTest {
     @Test
     void connectionsBorrowTheHeapThatTheKeysDoNotNeed() {
         ConnectionLimit clients = ConnectionLimit.of(
-                        0, 3_608L << 16, () -> 53 << 20, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
+                        0,
+                        MemoryShare.CONNECTIONS.bytesOf(3_608L << 16),
+                        () -> 53 << 20,
+                        new OpenFileLimits(65_536, 2),
+                        () -> Meters.NONE)
                 .client();
         assertThat(fill(clients)).isEqualTo(11_738);
     }
@@ -103,7 +112,7 @@ class ConnectionLimitTest {
         int plain = 12 << 10;
         AtomicLong spare = new AtomicLong(4L * plain);
         ConnectionLimit limit = ConnectionLimit.of(
-                        0, 8L * plain, spare::get, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
+                        0, 3L * plain, spare::get, new OpenFileLimits(65_536, 2), () -> Meters.NONE)
                 .client();
         Listening listening = new Listening();
         limit.applyTo(listening, false);

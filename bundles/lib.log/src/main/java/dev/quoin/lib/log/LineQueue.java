@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LineQueue {
     /** A line is accepted while fewer bytes than this are waiting. */
-    static final int BYTES_MAX = 2 << 20;
+    static final int BYTES_MAX = (int) Math.min(2 << 20, Runtime.getRuntime().maxMemory() / 256);
 
     /** A write that takes longer than this shows that nobody reads. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);

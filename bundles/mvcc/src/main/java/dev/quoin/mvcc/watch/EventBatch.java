@@ -1,6 +1,7 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventBatch {
     /** Most heap that events take as objects. */
-    static final Threshold HEAP_BYTES_MAX = Threshold.bytes("large-revision", 4 << 20);
+    static final Threshold HEAP_BYTES_MAX = Threshold.bytes("large-revision", (int) MemoryShare.EVENT_BATCH.bytes());
 
     /** Heap of an event beside its bytes. */
     private static final int EVENT_BYTES = 160;

@@ -1,8 +1,8 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +21,7 @@ final class LargeCatchUp {
     static final long KEPT_MILLIS = 3_000;
 
     /** Most encoded bytes of one revision for one watcher. A response cannot be cut within a revision. */
-    static final int REVISION_BYTES_MAX = (int) Math.min(1 << 30, MemberJvm.heapBytes() / 12);
+    static final int REVISION_BYTES_MAX = (int) MemoryShare.LARGE_REVISION.bytes();
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LargeCatchUp.class);
 

@@ -1,6 +1,7 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.jvm.Threshold;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.rpc.mvccpb.Event;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -19,7 +20,7 @@ final class RecentRevisions {
     static final Threshold REVISIONS_MAX = Threshold.count("recent-revisions", 1024);
 
     /** Most heap that the events take. */
-    static final Threshold BYTES_MAX = Threshold.bytes("recent-bytes", 8 << 20);
+    static final Threshold BYTES_MAX = Threshold.bytes("recent-bytes", (int) MemoryShare.RECENT_EVENTS.bytes());
 
     /** While no watcher is behind, the events take only this part of {@link #BYTES_MAX}. */
     private static final int SHARE_WITHOUT_READERS = 8;

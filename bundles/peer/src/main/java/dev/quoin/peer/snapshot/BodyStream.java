@@ -1,6 +1,6 @@
 package dev.quoin.peer.snapshot;
 
-import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ final class BodyStream extends InputStream {
      * The queue's bound: more than arrives during one sync of the received file, so that a sync does not stall the
      * sender.
      */
-    private static final long WAITING_BYTES_MAX = Math.min(16 << 20, MemberJvm.heapBytes() / 32);
+    private static final long WAITING_BYTES_MAX = MemoryShare.SNAPSHOT_PARTS.bytes();
 
     private static final long WAITING_BYTES_LOW = WAITING_BYTES_MAX / 2;
 

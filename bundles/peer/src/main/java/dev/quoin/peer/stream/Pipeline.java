@@ -2,7 +2,9 @@ package dev.quoin.peer.stream;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.peer.http.Connections;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.Reasons;
@@ -26,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class Pipeline {
     private static final int REQUESTS_MAX = 4;
     private static final int WAITING_MAX = 64;
+
+    /** For the entries that wait or are being sent. The queue of the stream is empty meanwhile. */
+    private static final long ENTRY_BYTES_MAX = MemoryShare.PEER_QUEUE.bytes();
+
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
     /** 1 Mbit/s: a request is given the time that its body takes at this rate. */
     private static final int BYTES_PER_MILLI_MIN = 125;
@@ -38,6 +44,7 @@ public final class Pipeline {
     private final Outcome outcome;
     private final Queue<Message> waiting = new ArrayDeque<>();
     private int inFlight;
+    private long entryBytes;
     private boolean closed;
     private @Nullable Connections connections;
 
@@ -67,13 +74,27 @@ public final class Pipeline {
             if (closed || waiting.stream().anyMatch(other -> Outgoing.sameAppend(message, other))) {
                 return true;
             }
+            long bytes = entryBytes(message);
+            if (waiting.size() == WAITING_MAX
+                    || (bytes > 0 && entryBytes > 0 && entryBytes + bytes > ENTRY_BYTES_MAX)) {
+                return false;
+            }
+            entryBytes += bytes;
             if (inFlight == REQUESTS_MAX) {
-                return waiting.size() < WAITING_MAX && waiting.add(message);
+                return waiting.add(message);
             }
             inFlight++;
         }
         post(message);
         return true;
+    }
+
+    private static long entryBytes(Message message) {
+        return message.entries().stream().mapToLong(Entry::size).sum();
+    }
+
+    private synchronized void release(Message message) {
+        entryBytes -= entryBytes(message);
     }
 
     /** Drops the queued messages and closes the connections. */
@@ -96,6 +117,7 @@ public final class Pipeline {
                     try {
                         finish(message, body.length, through.url(), answer, failure);
                     } finally {
+                        release(message);
                         next();
                     }
                 });

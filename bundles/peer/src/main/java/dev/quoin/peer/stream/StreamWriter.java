@@ -1,8 +1,8 @@
 package dev.quoin.peer.stream;
 
 import dev.quoin.api.endpoint.HttpResponder.HttpBody;
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.peer.wire.Chunk;
 import dev.quoin.peer.wire.FrameEncoder;
 import dev.quoin.peer.wire.Outgoing;
@@ -26,14 +26,15 @@ import org.slf4j.LoggerFactory;
 public final class StreamWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
     private static final int MESSAGES_WAITING_MAX = 4_096;
-    private static final long BYTES_WAITING_MAX = 64L << 20;
 
     /**
-     * Twice the entry data that a leader has in flight to a follower, because this queue also counts the entries' headers.
-     * An overflow on a slow link would make the leader send all of it again.
+     * More than a leader has in flight to a follower, because an overflow on a slow link would make it send all of that again.
+     * Messages without entries, such as heartbeats and votes, are limited only in number.
      */
-    private static final long APPEND_BYTES_WAITING_MAX =
-            Math.max(BYTES_WAITING_MAX, Math.min(128L << 20, MemberJvm.heapBytes() / 16));
+    private static final long BYTES_WAITING_MAX = MemoryShare.PEER_QUEUE.bytes();
+
+    /** A message of any size is taken while no more than this part of the limit waits. */
+    private static final int SMALL_PART = 16;
 
     /** The bytes written between two checks that the connection is writable. */
     private static final int BATCH_BYTES = 256 << 10;
@@ -101,9 +102,10 @@ public final class StreamWriter {
             if (last != null && Outgoing.sameAppend(message.message(), last.message())) {
                 return Offer.TAKEN;
             }
-            long bytesMax = type == StreamType.MSG_APP_V2 ? APPEND_BYTES_WAITING_MAX : BYTES_WAITING_MAX;
             boolean full = queue.size() >= MESSAGES_WAITING_MAX
-                    || (!queue.isEmpty() && queuedBytes + message.bytes() > bytesMax);
+                    || (!message.message().entries().isEmpty()
+                            && queuedBytes > BYTES_WAITING_MAX / SMALL_PART
+                            && queuedBytes + message.bytes() > BYTES_WAITING_MAX);
             if (full) {
                 return Offer.FULL;
             }

@@ -84,7 +84,8 @@ public abstract class FrameDecoder {
             from = 0;
         }
         if (end == buffer.length) {
-            buffer = Arrays.copyOf(buffer, (int) Math.min(2L * buffer.length, FRAME_BYTES_MAX + Long.BYTES));
+            // One incomplete part fills the buffer. Room for the next part's start saves growing it for each read.
+            buffer = Arrays.copyOf(buffer, (int) Math.min(2L * buffer.length, (long) needed + BUFFER_BYTES));
         }
         return buffer.length - end;
     }

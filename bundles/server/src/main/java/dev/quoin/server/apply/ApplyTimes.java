@@ -3,6 +3,7 @@ package dev.quoin.server.apply;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.raft.Applier;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.List;
  */
 public final class ApplyTimes {
 
-    static final int RECORDS_MAX = 1 << 16;
+    /** A power of two, because the arrays double. */
+    static final int RECORDS_MAX = Integer.highestOneBit((int) (MemoryShare.APPLY_TIMES.bytes() / (2 * Long.BYTES)));
 
     /**
      * Times stay in order if the clock goes back by at most this much. After a larger step they follow the clock, since all entries

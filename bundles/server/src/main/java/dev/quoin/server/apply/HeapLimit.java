@@ -5,6 +5,7 @@ import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.common.errors.Advice;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
@@ -30,12 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeapLimit {
     private static final Logger LOG = LoggerFactory.getLogger(HeapLimit.class);
-
-    /** Heap that a member needs whatever it stores: code, caches, write batches. */
-    private static final long BASE_BYTES = 48 << 20;
-
-    /** The state's share of the heap above the base. The remainder is for the log in memory, requests and responses. */
-    private static final int PERCENT = 60;
 
     /**
      * The v2 tree and the accounts are there twice while a snapshot from the leader replaces them, and up to twice while one of
@@ -90,7 +85,7 @@ public final class HeapLimit {
     public HeapLimit(Dependencies dependencies, long heapBytes) {
         this.dependencies = dependencies;
         this.heapBytes = heapBytes;
-        this.limitBytes = Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * PERCENT;
+        this.limitBytes = MemoryShare.STATE.bytesOf(heapBytes);
     }
 
     /** Publishes the limit and how much of it is used. */

@@ -8,6 +8,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.LogContent;
@@ -27,7 +28,6 @@ import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WriteCounters;
 import dev.quoin.server.migration.Migrations;
-import dev.quoin.server.snapshot.SnapshotRule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class StoredLog {
 
     /** The most bytes of entries that the replay keeps on the heap. Those since the newest snapshot usually fit, and are then read only once. */
     private static final Threshold HEAP_BYTES_MAX =
-            Threshold.bytes("replayed-on-heap", (int) (SnapshotRule.INTERVAL_BYTES_MAX * 3 / 2));
+            Threshold.bytes("replayed-on-heap", (int) MemoryShare.REPLAY.bytes());
 
     private final MemberOptions options;
     private final DataDirectory directory;

@@ -1,9 +1,9 @@
 package dev.quoin.server.config;
 
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.raft.LoopSettings;
 import java.util.random.RandomGenerator;
 
@@ -16,7 +16,7 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /** The limit for each follower. Entries for a lagging follower are copies, which wait on the heap for its connection. */
-    private static final long INFLIGHT_BYTES_MAX = Math.max(1 << 20, Math.min(64 << 20, MemberJvm.heapBytes() / 32));
+    private static final long INFLIGHT_BYTES_MAX = MemoryShare.PEER_WINDOW.bytes();
 
     public RaftConfig raft(long memberId, RandomGenerator random) {
         return RaftConfig.builder(memberId, random)

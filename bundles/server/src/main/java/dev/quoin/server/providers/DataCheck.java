@@ -6,6 +6,7 @@ import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -42,7 +43,7 @@ public record DataCheck(
     private static final String BROKEN = ".broken";
 
     /** Only the newest entries are compared. */
-    private static final long HEAP_BYTES_MAX = 8 << 20;
+    private static final long HEAP_BYTES_MAX = MemoryShare.LOG_CACHE.bytes();
 
     /** The services whose providers decide what is in the files that this class reads. */
     private static final Set<CoreService> STORING = Set.of(

@@ -3,6 +3,7 @@ package dev.quoin.server.raft;
 import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.log.LogSource;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,8 +22,8 @@ final class EntryBlocks {
     /** A block ends with the entry that reaches this size. */
     private static final Threshold BLOCK_BYTES = Threshold.bytes("log-block", 512 << 10);
 
-    /** Beyond this many, the oldest is dropped. They describe up to 16 GiB of entries in 2 MiB. */
-    static final int BLOCKS_MAX = 1 << 15;
+    /** Beyond this many, the oldest is dropped. Each takes 64 bytes, so 2 MiB describe up to 16 GiB of entries. */
+    static final int BLOCKS_MAX = (int) (MemoryShare.LOG_CHECKSUMS.bytes() / 64);
 
     private final int blockBytes = BLOCK_BYTES.get();
     private final List<EntryBlock> ended = new ArrayList<>();

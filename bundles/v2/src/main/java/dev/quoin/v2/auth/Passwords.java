@@ -7,6 +7,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+import dev.quoin.api.shares.MemoryShare;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -29,7 +30,9 @@ public final class Passwords implements AutoCloseable {
     /** bcrypt reads no more. */
     private static final int PASSWORD_BYTES_MAX = 72;
 
-    private static final int REMEMBERED_MAX = 10_000;
+    /** For each of the two caches. A result takes 128 bytes. */
+    private static final long REMEMBERED_MAX = MemoryShare.V2_PASSWORDS.bytes() / 2 / 128;
+
     private static final int WAITING_MAX = 1_000;
 
     private final BoundedPool pool = new BoundedPool(

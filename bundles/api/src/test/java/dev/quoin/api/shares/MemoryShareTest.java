@@ -1,0 +1,75 @@
+package dev.quoin.api.shares;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.shares.MemoryShare.Place;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class MemoryShareTest {
+    private static final long MIB = 1 << 20;
+
+    // What lib/size-memory.sh gives a member in the smallest supported container.
+    private static final long CONTAINER = 256 * MIB;
+    private static final long HEAP = MemoryShare.SMALLEST_HEAP_BYTES;
+    private static final long DIRECT = 48 * MIB;
+
+    /** The serial collector keeps one survivor space empty, which is a tenth of the young generation of 12 MiB. */
+    private static final long USABLE_HEAP = HEAP - 12 * MIB / 10;
+
+    @Test
+    void allSharesFitTheSmallestHeapWithEachEngine() {
+        long common = sum(Place.HEAP, USABLE_HEAP);
+        assertThat(common + sum(Place.XODUS, USABLE_HEAP)).isLessThan(USABLE_HEAP);
+        assertThat(common + sum(Place.MVSTORE, USABLE_HEAP)).isLessThan(USABLE_HEAP);
+    }
+
+    @Test
+    void directAndNativeMemoryFitTheSmallestContainerBesideTheHeap() {
+        assertThat(sum(Place.DIRECT, DIRECT)).isLessThan(DIRECT);
+        assertThat(HEAP + DIRECT + sum(Place.NATIVE, HEAP)).isLessThan(CONTAINER);
+    }
+
+    @Test
+    void whatHoldsEntriesHasRoomForTheLargestOne() {
+        for (MemoryShare share : new MemoryShare[] {
+            MemoryShare.LOG, MemoryShare.FORWARDED, MemoryShare.INBOX, MemoryShare.PEER_QUEUE, MemoryShare.BATCHES
+        }) {
+            assertThat(share.bytesOf(HEAP)).as("%s", share).isGreaterThan(MemoryShare.LARGEST_ENTRY_BYTES);
+        }
+    }
+
+    /** The JSON gateway is charged five times a value, and one response may take 70 % of the budget. */
+    @Test
+    void theLargestValueCanBeReadAsJson() {
+        assertThat(MemoryShare.CLIENTS.bytesOf(USABLE_HEAP) / 100 * 70)
+                .isGreaterThan(5L * (MemoryShare.LARGEST_ENTRY_BYTES + 1_024));
+    }
+
+    @Test
+    void moreMemoryNeverMakesAShareSmallerAndAQueueHoldsItsWindow() {
+        for (long heap = 16 * MIB; heap < 20_000 * MIB; heap += heap / 50) {
+            for (MemoryShare share : MemoryShare.values()) {
+                assertThat(share.bytesOf(heap + heap / 50)).as("%s", share).isGreaterThanOrEqualTo(share.bytesOf(heap));
+            }
+            assertThat(MemoryShare.PEER_QUEUE.bytesOf(heap))
+                    .isGreaterThan(MemoryShare.PEER_WINDOW.bytesOf(heap) + MemoryShare.LARGEST_ENTRY_BYTES);
+        }
+    }
+
+    @Test
+    void aLargeMemberHasTheSizesThatTheManualStates() {
+        long heap = 1_536 * MIB;
+        assertThat(MemoryShare.LOG.bytesOf(heap)).isEqualTo(256 * MIB);
+        assertThat(MemoryShare.LOG_CACHE.bytesOf(heap)).isEqualTo(8 * MIB);
+        assertThat(MemoryShare.CLIENTS.bytesOf(heap)).isEqualTo(384 * MIB);
+        assertThat(MemoryShare.CONNECTIONS.bytesOf(heap)).isEqualTo(576 * MIB);
+    }
+
+    private static long sum(Place place, long memory) {
+        return Arrays.stream(MemoryShare.values())
+                .filter(share -> share.place() == place)
+                .mapToLong(share -> share.bytesOf(memory))
+                .sum();
+    }
+}
