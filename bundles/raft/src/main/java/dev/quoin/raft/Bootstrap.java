@@ -22,7 +22,7 @@ final class Bootstrap {
     private Bootstrap() {}
 
     static RaftCore start(RaftConfig config, RaftStart start, SnapshotSource snapshots) {
-        Node node = new Node(config, new RaftLog(start), start.hardState(), start.acknowledged());
+        Node node = new Node(config, new RaftLog(start, snapshots), start.hardState(), start.acknowledged());
         Membership membership = Membership.of(start.snapshot().confState());
         node.tracker.switchTo(membership, node.log.lastIndex());
         node.confLedger.startWith(membership);
@@ -38,7 +38,7 @@ final class Bootstrap {
         if (peers.isEmpty()) {
             throw new IllegalArgumentException("a cluster needs members");
         }
-        Node node = new Node(config, new RaftLog(RaftStart.EMPTY), HardState.EMPTY, LogPosition.START);
+        Node node = new Node(config, new RaftLog(RaftStart.EMPTY, snapshots), HardState.EMPTY, LogPosition.START);
         node.becomeFollower(1, Raft.NONE);
         Membership membership = Membership.EMPTY;
         for (BootstrapPeer peer : peers) {

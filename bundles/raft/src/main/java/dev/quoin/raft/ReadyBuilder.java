@@ -41,6 +41,7 @@ final class ReadyBuilder {
         if (outstanding != null) {
             return false;
         }
+        node.log.exchangeWithOwner(node.id);
         inbox.replication.flush();
         return !node.outbox.isEmpty()
                 || node.log.hasUnwritten()

@@ -144,7 +144,7 @@ final class Replication {
 
     private List<Entry> entries(long to, long from) {
         RaftLog log = node.log;
-        return from < log.firstIndex()
+        return log.lacksData(from)
                 ? compacted.entriesWithin(to, from, node.config.maxSizePerMsg())
                 : log.entriesWithin(from, log.lastIndex() + 1, node.config.maxSizePerMsg());
     }

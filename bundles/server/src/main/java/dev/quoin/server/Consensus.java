@@ -81,7 +81,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
                 ? dependencies.rafts().bootstrap(config, booted.initialPeers(), source)
                 : dependencies
                         .rafts()
-                        .start(config, replay.raftStart(booted.hardState(), booted.acknowledged()), source);
+                        .start(config, replay.raftStart(booted.hardState(), booted.acknowledged(), source), source);
         RaftLoop loop = new RaftLoop(
                 raft,
                 settings.loop(booted.memberId()),

@@ -7,7 +7,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Reads committed entries from a log's files, also while the log is written. It is thread-safe, and its methods block on
+ * Reads durable entries from a log's files, also while the log is written. It is thread-safe, and its methods block on
  * disk I/O.
  *
  * <p>A reader returns what the files hold. A provider may have changed the entries before it saved them, and an earlier
@@ -17,8 +17,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface LogReader extends Closeable {
 
     /**
-     * Returns consecutive entries of one term. They must be committed and durable. Index and term identify an entry, so one
-     * that was overwritten is never returned.
+     * Returns consecutive entries of one term. They must be durable, and not overwritten. Index and term identify an
+     * entry, so one that was overwritten is never returned in the place of another.
      *
      * @param from the first index
      * @param to the index after the last

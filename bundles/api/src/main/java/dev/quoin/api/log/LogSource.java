@@ -22,6 +22,9 @@ public interface LogSource extends SnapshotSource {
     /**
      * Returns the term at an index before {@link Raft#firstIndex()}, if all compacted entries after it can be supplied, and
      * otherwise {@link #UNKNOWN_TERM}.
+     *
+     * <p>Raft may also ask for a durable entry that is not committed. A term then promises to supply that entry until it is handed out
+     * for applying, so that Raft can drop its data. {@link Raft#entries} returns it without data meanwhile.
      */
     long term(long index);
 
@@ -29,8 +32,8 @@ public interface LogSource extends SnapshotSource {
      * Returns some consecutive entries from an index on, or an empty list if they must be read first. When that read has
      * ended, the owner calls {@link Raft#tellCommit()}, and Raft asks again. If it has failed, the term is then unknown.
      *
-     * @param follower the member that the entries are for
-     * @param from a compacted index, whose predecessor's {@link #term} is known
+     * @param follower the member that the entries are for, which is this one if they are to be applied
+     * @param from a compacted index, whose predecessor's {@link #term} is known, or one whose data Raft has dropped
      */
     List<Entry> entries(long follower, long from);
 }

@@ -49,6 +49,14 @@ final class EntryRing {
         bytes += entry.size();
     }
 
+    /** Puts an entry in the place of the one with its index. */
+    void replace(Entry entry) {
+        Entry before = get(entry.index());
+        Invariant.check(before.term() == entry.term(), "entry replaced by another", before.term(), entry.term());
+        slots[slot(entry.index())] = entry;
+        bytes += entry.size() - before.size();
+    }
+
     /** Removes the entries from an index on. */
     void truncateFrom(long index) {
         clear(index, next);

@@ -4,6 +4,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.raft.invariant.Invariant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -32,6 +33,7 @@ public final class RaftLog {
     public static final int ENTRY_OVERHEAD_BYTES = 16;
 
     private final EntryRing held;
+    private final UnloadedEntries unloaded;
     private long baseTerm;
     private long committed;
     private long applying;
@@ -46,9 +48,11 @@ public final class RaftLog {
      *
      * @throws IllegalArgumentException if the parts contradict each other
      */
-    public RaftLog(RaftStart start) {
+    public RaftLog(RaftStart start, SnapshotSource source) {
         long base = start.snapshot().index();
         held = new EntryRing(base + 1);
+        unloaded = new UnloadedEntries(held, new CompactedEntries(source));
+        committed = Math.max(start.hardState().commit(), base); // what a snapshot covers is committed
         baseTerm = start.snapshot().term();
         long lastTerm = baseTerm;
         for (Entry entry : start.entries()) {
@@ -58,8 +62,8 @@ public final class RaftLog {
             }
             lastTerm = entry.term();
             held.append(entry);
+            unloaded.unload(committed, held.last());
         }
-        committed = Math.max(start.hardState().commit(), base); // what a snapshot covers is committed
         require(committed <= held.last(), "commit index is not in the log");
         require(start.applied() >= base && start.applied() <= committed, "applied index is not in the committed log");
         applied = start.applied();
@@ -151,6 +155,7 @@ public final class RaftLog {
     private void truncateFrom(long index) {
         Invariant.check(index > committed, "conflict with a committed entry", index, committed);
         held.truncateFrom(index);
+        unloaded.truncateFrom(index);
         stable = Math.min(stable, index - 1);
         writing = Math.min(writing, index - 1);
     }
@@ -167,6 +172,7 @@ public final class RaftLog {
     public void restore(Snapshot received) {
         Invariant.check(received.index() > committed, "snapshot of the past", received.index(), committed);
         held.restartAt(received.index() + 1);
+        unloaded.truncateFrom(1);
         baseTerm = received.term();
         committed = received.index();
         stable = received.index();
@@ -199,7 +205,18 @@ public final class RaftLog {
         return held.bytes();
     }
 
-    /** The entries in [from, to). */
+    /** Drops the data of the entries that the owner offers to supply, and takes back those that are to be applied next. */
+    public void exchangeWithOwner(long member) {
+        unloaded.unload(committed, stable);
+        unloaded.load(member, committed);
+    }
+
+    /** Whether an entry must be asked of the owner. */
+    public boolean lacksData(long index) {
+        return index < held.first() || unloaded.contains(index);
+    }
+
+    /** The entries in [from, to). Those that {@linkplain #lacksData lack their data} have only their term and type. */
     public List<Entry> entries(long from, long to) {
         if (from < held.first() || to > held.last() + 1 || from > to) {
             throw new IndexOutOfBoundsException(
@@ -208,11 +225,12 @@ public final class RaftLog {
         return from == to ? List.of() : Collections.unmodifiableList(Arrays.asList(held.copy(from, to)));
     }
 
-    /** The entries from an index on, as many as fit into a size, at least one if there is any. */
+    /** The entries from an index on, as many as fit into a size, at least one if there is any with its data. */
     public List<Entry> entriesWithin(long from, long to, long bytesMax) {
         long end = from;
         long bytes = 0;
-        while (end < to) {
+        long loadedEnd = unloaded.loadedEnd(from, to);
+        while (end < loadedEnd) {
             bytes += held.get(end).size() + ENTRY_OVERHEAD_BYTES;
             if (bytes > bytesMax && end > from) {
                 break;
@@ -234,7 +252,7 @@ public final class RaftLog {
 
     /** Whether there are committed entries to hand out for apply. */
     public boolean hasUnapplied() {
-        return snapshot == null && applying < committed;
+        return snapshot == null && applying < committed && !unloaded.contains(applying + 1);
     }
 
     /** Committed entries to hand out for apply, within a size. */

@@ -10,6 +10,7 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.raft.SnapshotSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -112,7 +113,7 @@ class RaftLogTest {
     @Test
     void ignoresATailFromBeforeASnapshot() {
         SnapshotMetadata base = new SnapshotMetadata(ConfState.EMPTY, 5, 4);
-        RaftLog log = new RaftLog(new RaftStart(new HardState(4, 0, 3), base, List.of(entry(2, 6)), 5));
+        RaftLog log = started(new RaftStart(new HardState(4, 0, 3), base, List.of(entry(2, 6)), 5));
 
         assertThat(log.lastIndex()).isEqualTo(5);
         assertThat(log.committed()).isEqualTo(5);
@@ -121,10 +122,10 @@ class RaftLogTest {
     @Test
     void refusesAStartThatContradictsItself() {
         HardState beyond = new HardState(1, 0, 2);
-        assertThatThrownBy(() -> new RaftLog(new RaftStart(beyond, SnapshotMetadata.EMPTY, List.of(entry(1, 1)), 0)))
+        assertThatThrownBy(() -> started(new RaftStart(beyond, SnapshotMetadata.EMPTY, List.of(entry(1, 1)), 0)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() ->
-                        new RaftLog(new RaftStart(HardState.EMPTY, SnapshotMetadata.EMPTY, List.of(entry(1, 2)), 0)))
+        assertThatThrownBy(
+                        () -> started(new RaftStart(HardState.EMPTY, SnapshotMetadata.EMPTY, List.of(entry(1, 2)), 0)))
                 .hasMessageContaining("consecutive");
     }
 
@@ -133,7 +134,7 @@ class RaftLogTest {
         for (long term : terms) {
             entries.add(entry(term, entries.size() + 1));
         }
-        return new RaftLog(new RaftStart(HardState.EMPTY, SnapshotMetadata.EMPTY, entries, 0));
+        return started(new RaftStart(HardState.EMPTY, SnapshotMetadata.EMPTY, entries, 0));
     }
 
     private static void written(RaftLog log) {
@@ -143,5 +144,9 @@ class RaftLogTest {
 
     private static Entry entry(long term, long index) {
         return new Entry(EntryType.NORMAL, term, index, new byte[0]);
+    }
+
+    private static RaftLog started(RaftStart start) {
+        return new RaftLog(start, SnapshotSource.NONE);
     }
 }

@@ -14,7 +14,7 @@ final class Pending {
         ENTRY,
         /** For a leader, because Raft dropped the proposal. */
         LEADER,
-        /** For the apply thread to catch up with the commit index. */
+        /** For the apply thread to catch up with the commit index, or for room in the log. */
         TURN
     }
 

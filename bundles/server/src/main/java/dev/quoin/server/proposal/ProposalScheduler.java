@@ -1,17 +1,21 @@
 package dev.quoin.server.proposal;
 
 import dev.quoin.api.raft.ConfChange;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.raft.Proposal;
 import dev.quoin.server.raft.RaftLoop;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a pending request is handed to Raft: at once, or after a wait for a leader or for the apply thread to catch up.
+ * Raft's thread may then make it wait for room in the log.
  *
  * <p>While there is no leader, or leadership is being transferred, a write is held until its time-out.
  */
@@ -22,7 +26,7 @@ final class ProposalScheduler {
     /** Most requests that wait for entries before them to be applied; more are refused as too many. */
     static final int DELAYED_MAX = 5_000;
 
-    /** The longest wait for earlier entries to be applied. */
+    /** The longest wait for earlier entries to be applied, or for room in the log. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final RaftLoop loop;
@@ -45,16 +49,21 @@ final class ProposalScheduler {
 
     /** Proposes a client's request, now or when this member can take it. */
     void submit(long id, Pending waiting, byte[] data) {
-        // An entry stays on the heap until it is applied, also after its request has timed out.
-        long due = Math.max(loop.committed() - APPLY_LAG_MAX, loop.roomAfter(data.length));
-        // The member is not ready until its attributes are published, so that entry is never delayed.
-        if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
-            propose(id, data);
+        long due = loop.committed() - APPLY_LAG_MAX;
+        if (waiting.request != null && isEssential(waiting.request)) {
+            proposeEssential(id, data);
         } else if (applied.get() < due) {
             delay(id, waiting, due, data);
         } else {
             propose(id, data);
         }
+    }
+
+    /** A member is not ready until its attributes are published, and an alarm is needed most under load. */
+    private static boolean isEssential(InternalRaftRequest request) {
+        return request.hasClusterMemberAttrSet()
+                || request.hasClusterVersionSet()
+                || (request.hasAlarm() && request.getAlarm().getAction() != AlarmRequest.AlarmAction.GET);
     }
 
     /**
@@ -72,10 +81,9 @@ final class ProposalScheduler {
         // The callback keeps only the id, so that a request that times out can be collected.
         applied.whenReached(due, () -> {
             delayed.decrementAndGet();
-            // Races with the time-out in sweep().
-            Pending still = pending.get(id);
-            if (still != null && still.end(Pending.Wait.TURN)) {
-                propose(id, Objects.requireNonNull(still.held));
+            byte[] kept = new Request(id).resume();
+            if (kept != null) {
+                propose(id, kept);
             }
         });
     }
@@ -108,8 +116,48 @@ final class ProposalScheduler {
         }
     }
 
-    void propose(long id, byte[] data) {
-        loop.propose(data, e -> hold(id, () -> propose(id, data)));
+    private void propose(long id, byte[] data) {
+        loop.propose(data, new Request(id));
+    }
+
+    /** Proposes one of the member's own entries, which does not wait behind those of clients. */
+    void proposeEssential(long id, byte[] data) {
+        loop.proposeEssential(data, () -> hold(id, () -> proposeEssential(id, data)));
+    }
+
+    /** It keeps only the id, so that a request that has been answered can be collected. */
+    private final class Request implements Proposal {
+        private final long id;
+
+        Request(long id) {
+            this.id = id;
+        }
+
+        @Override
+        public void dropped(byte[] data) {
+            hold(id, () -> propose(id, data));
+        }
+
+        @Override
+        public void waits(byte[] data) {
+            Pending waiting = pending.get(id);
+            if (waiting != null) {
+                waiting.held = data;
+                waiting.waitFor(Pending.Wait.TURN);
+            }
+        }
+
+        @Override
+        public byte @Nullable [] resume() {
+            // Races with the time-out in sweep().
+            Pending waiting = pending.get(id);
+            return waiting != null && waiting.end(Pending.Wait.TURN) ? waiting.held : null;
+        }
+
+        @Override
+        public boolean isPending() {
+            return pending.get(id) != null;
+        }
     }
 
     /**

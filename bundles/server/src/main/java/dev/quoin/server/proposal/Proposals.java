@@ -168,7 +168,7 @@ public final class Proposals implements Proposed {
         if (completion instanceof V2Completion) {
             scheduler.submit(id, waiting, data);
         } else {
-            scheduler.propose(id, data);
+            scheduler.proposeEssential(id, data);
         }
     }
 

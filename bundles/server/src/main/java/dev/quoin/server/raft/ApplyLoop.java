@@ -4,6 +4,7 @@ import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.List;
@@ -29,13 +30,14 @@ public final class ApplyLoop {
      */
     static final int WAITING_MAX = 4_096;
 
-    static final long WAITING_BYTES_MAX = Math.min(64, (MemberJvm.heapBytes() >> 20) / 8) << 20;
+    static final long WAITING_BYTES_MAX = Math.min(64 << 20, MemoryShare.LOG.bytesOf(MemberJvm.heapBytes()));
 
     private final SerialExecutor executor;
     private final ReentrantLock applying = new ReentrantLock();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Applier applier;
+    private Runnable afterApply = () -> {};
     private volatile boolean closed;
     private volatile long applied;
 
@@ -74,14 +76,25 @@ public final class ApplyLoop {
     void submit(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) {
-            bytes += entry.size();
+            bytes += entry.size() + EntryBlocks.ENTRY_OVERHEAD_BYTES;
         }
         long waiting = bytes;
         queuedBytes.addAndGet(waiting);
         run(() -> {
-            queuedBytes.addAndGet(-waiting);
             run(entries);
+            queuedBytes.addAndGet(-waiting);
+            afterApply.run();
         });
+    }
+
+    /** Sets the task that follows each submitted group of entries. Called once, before the executor starts. */
+    void afterApply(Runnable task) {
+        afterApply = task;
+    }
+
+    /** The heap of the submitted entries that are not applied yet. Any thread. */
+    long queuedBytes() {
+        return queuedBytes.get();
     }
 
     /**

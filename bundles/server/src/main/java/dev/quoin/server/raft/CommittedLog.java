@@ -1,11 +1,11 @@
 package dev.quoin.server.raft;
 
 import dev.quoin.api.env.Clock;
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.raft.Status;
+import dev.quoin.api.shares.MemoryShare;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -22,17 +22,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Only entries that this run of the member has handed out for applying are supplied, so it has a checksum of each. Every member
  * keeps them, because any may be the next leader.
  *
- * <p>The cache has 8 MiB, and the checksums of older entries take at most 2 MiB. The unapplied end may take a sixth of
- * the heap on a leader, beyond which large writes through followers wait. On a follower it may take 64 MiB or an eighth
- * of the heap. Beyond that the follower takes no entries, and the leader resends them.
+ * <p>{@link LogRoom} limits the unapplied end.
  */
 public final class CommittedLog {
 
     /** The size of the applied entries on the heap. */
-    static final Threshold CACHE_BYTES = Threshold.bytes("log-cache", 8 << 20);
+    static final Threshold CACHE_BYTES = Threshold.bytes("log-cache", (int) MemoryShare.LOG_CACHE.bytes());
 
     /** What the cache may grow to for a reader that cannot be served from the WAL. */
-    static final long HELD_CACHE_BYTES = MemberJvm.heapBytes() / 8;
+    static final long HELD_CACHE_BYTES = MemoryShare.HELD_LOG.bytes();
 
     /** However small the store is, etcd's default number of entries before a snapshot is supplied, up to this size. */
     private static final long DEFAULT_CATCH_UP_ENTRIES = 5_000;
@@ -144,12 +142,6 @@ public final class CommittedLog {
             last = blocks.endUpTo(Math.min(last, settled));
         }
         return Math.min(settled, Math.max(last, blocks.floor()));
-    }
-
-    /** The index after which the committed entries have about this size, or 0 if all of them together are smaller. */
-    synchronized long lastBefore(long bytes) {
-        long last = blocks.endLeaving(bytes);
-        return last > blocks.floor() ? last : 0;
     }
 
     /** About how many bytes the entries after one index and up to another have. */

@@ -6,51 +6,61 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
-import java.util.ArrayDeque;
+import dev.quoin.api.shares.MemoryShare;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 
 /**
  * Proposals that followers have forwarded. Raft silently drops those that arrive during a leadership transfer, and
  * their clients would time out. This class holds them briefly and proposes them again, usually to the next leader. It
- * also holds large ones while the log's unapplied end exceeds its share of the heap. Raft's thread.
+ * also holds those that wait for {@link LogRoom}. Raft's thread.
  */
 final class ForwardedProposals {
 
     /** The most messages that are held; further ones are dropped. */
     static final int HELD_MAX = 4_096;
 
-    /**
-     * The most bytes that are held. Raft also drops proposals while too much is uncommitted, and those must not pile up
-     * here.
-     */
-    static final long HELD_BYTES_MAX = 16 << 20;
+    /** The most bytes of large proposals that are held. */
+    static final long HELD_BYTES_MAX = MemoryShare.FORWARDED.bytes();
+
+    private static final long SMALL_BYTES_MAX = MemoryShare.SMALL_MESSAGES.bytes() / 2;
 
     /** For how many election time-outs a proposal is held: one for a leadership transfer, and one for the election. */
     private static final int HELD_TIMEOUTS = 2;
 
-    /** Entries up to this size, such as deletes and a starting member's attributes, never wait for room. */
-    static final int SMALL_ENTRY_BYTES = 1 << 10;
+    private static final class Held {
+        final long bytes;
+        final long tick;
 
-    private record Held(List<byte[]> data, long tick) {
+        /** Empty once the proposal is no longer held. */
+        List<byte[]> data;
 
-        long bytes() {
-            return data.stream().mapToLong(each -> each.length).sum();
+        boolean waitsForRoom;
+
+        Held(List<byte[]> data, long tick) {
+            this.data = data;
+            this.bytes = data.stream().mapToLong(each -> each.length).sum()
+                    + (data.size() - 1L) * EntryBlocks.ENTRY_OVERHEAD_BYTES;
+            this.tick = tick;
+        }
+
+        boolean isSmall() {
+            return bytes <= LogRoom.SMALL_ENTRY_BYTES;
         }
     }
 
     private final Raft raft;
-    private final BooleanSupplier hasRoom;
+    private final LogRoom room;
     private final long heldTicksMax;
-    private final Queue<Held> held = new ArrayDeque<>();
-    private long heldBytes;
+    private final Set<Held> held = new LinkedHashSet<>();
+    private long largeBytes;
+    private long smallBytes;
     private long ticks;
 
-    /** @param hasRoom whether the heap has room for more unapplied entries */
-    ForwardedProposals(Raft raft, BooleanSupplier hasRoom, int electionTicks) {
+    ForwardedProposals(Raft raft, LogRoom room, int electionTicks) {
         this.raft = raft;
-        this.hasRoom = hasRoom;
+        this.room = room;
         this.heldTicksMax = (long) HELD_TIMEOUTS * electionTicks;
     }
 
@@ -63,36 +73,68 @@ final class ForwardedProposals {
             return;
         }
         Held next = new Held(message.entries().stream().map(Entry::data).toList(), ticks);
-        if (!proposed(next) && held.size() < HELD_MAX && heldBytes + next.bytes() <= HELD_BYTES_MAX) {
-            held.add(next);
-            heldBytes += next.bytes();
+        boolean admitted = room.admits(next.bytes);
+        if (!(admitted && proposed(next)) && hold(next) && !admitted) {
+            awaitRoom(next);
         }
+    }
+
+    private boolean hold(Held next) {
+        boolean fits = next.isSmall()
+                ? smallBytes + next.bytes <= SMALL_BYTES_MAX
+                : largeBytes == 0 || largeBytes + next.bytes <= HELD_BYTES_MAX;
+        if (fits && held.size() < HELD_MAX) {
+            count(next, next.bytes);
+            return held.add(next);
+        }
+        return false;
+    }
+
+    private void awaitRoom(Held one) {
+        one.waitsForRoom = true;
+        room.await(one.bytes, () -> !one.data.isEmpty(), () -> {
+            one.waitsForRoom = false;
+            if (proposed(one)) {
+                release(one);
+            }
+        });
     }
 
     /** Drops expired proposals and retries the others, because Raft may have abandoned the transfer. */
     void tick() {
         ticks++;
-        while (!held.isEmpty() && ticks - held.element().tick > heldTicksMax) {
-            release();
-        }
+        held.stream().takeWhile(one -> ticks - one.tick > heldTicksMax).toList().forEach(this::release);
         again();
     }
 
-    /** Proposes the held entries again, in order, until Raft drops one. */
+    /** Proposes again, in order, the entries that Raft has dropped, until it drops one again. */
     void again() {
-        while (!held.isEmpty() && proposed(held.element())) {
-            release();
+        for (Held one : held.stream().filter(each -> !each.waitsForRoom).toList()) {
+            if (!room.admits(one.bytes)) {
+                awaitRoom(one);
+            } else if (proposed(one)) {
+                release(one);
+            } else {
+                return;
+            }
         }
     }
 
-    private void release() {
-        heldBytes -= held.remove().bytes();
+    private void release(Held one) {
+        held.remove(one);
+        count(one, -one.bytes);
+        one.data = List.of();
+    }
+
+    private void count(Held one, long bytes) {
+        if (one.isSmall()) {
+            smallBytes += bytes;
+        } else {
+            largeBytes += bytes;
+        }
     }
 
     private boolean proposed(Held one) {
-        if (one.bytes() > SMALL_ENTRY_BYTES && !hasRoom.getAsBoolean()) {
-            return false;
-        }
         try {
             raft.propose(one.data);
             return true;

@@ -8,6 +8,7 @@ import dev.quoin.api.raft.Raft;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,14 @@ public final class LogConflicts {
     private record Office(long index, long term, long sinceTick) {}
 
     private final int electionTicks;
+    private final LongPredicate leftToWal;
     private final Map<Long, Office> contradicting = new HashMap<>();
     private long ticks;
     private volatile @Nullable Conflict outvotedBy;
 
-    LogConflicts(int electionTicks) {
+    /** @param leftToWal whether Raft may have dropped the data of the entry at an index */
+    LogConflicts(int electionTicks, LongPredicate leftToWal) {
+        this.leftToWal = leftToWal;
         this.electionTicks = electionTicks;
     }
 
@@ -68,7 +72,7 @@ public final class LogConflicts {
     }
 
     /** Returns the first committed index that an append contradicts, or 0. A deposed leader's entries may differ. */
-    private static long contradictedIndex(Raft raft, Message message) {
+    private long contradictedIndex(Raft raft, Message message) {
         if (message.type() != MessageType.APP || message.term() < raft.term() || message.index() > raft.committed()) {
             return 0;
         }
@@ -93,9 +97,10 @@ public final class LogConflicts {
     }
 
     /** A member that has forgotten its vote lets two leaders have one term. Founders each write their own configuration changes. */
-    private static boolean hasOtherData(Raft raft, Entry entry) {
+    private boolean hasOtherData(Raft raft, Entry entry) {
         return entry.type() == EntryType.NORMAL
                 && entry.index() >= raft.firstIndex()
+                && !leftToWal.test(entry.index())
                 && !entry.equals(raft.entries(entry.index(), entry.index() + 1).get(0));
     }
 }

@@ -26,6 +26,8 @@ public final class LogReplay {
     private final SnapshotMetadata snapshot;
     private final List<Entry> entries;
 
+    private final int committedCount;
+
     /** How many of the entries are replayed. */
     private final int count;
 
@@ -41,6 +43,7 @@ public final class LogReplay {
         this.snapshot = snapshot;
         this.entries = entries;
         int end = (int) Math.max(0, Math.min(entries.size(), commit - snapshot.index()));
+        committedCount = end;
         long room = CommittedLog.CACHE_BYTES.get();
         while (end > 0 && room > 0) {
             room -= bytes(entries.get(--end));
@@ -54,12 +57,17 @@ public final class LogReplay {
         log.endBlock();
     }
 
-    /** The state from which Raft starts, with the entries that are not replayed. */
-    public RaftStart raftStart(HardState hardState, LogPosition acknowledged) {
+    /** The state from which Raft starts, with the entries that are not replayed. Too many uncommitted ones are left to the WAL. */
+    public RaftStart raftStart(HardState hardState, LogPosition acknowledged, WalSource source) {
         long term = count == 0 ? snapshot.term() : entries.get(count - 1).term();
         SnapshotMetadata base = new SnapshotMetadata(snapshot.confState(), snapshot.index() + count, term);
-        return new RaftStart(
-                hardState, base, List.copyOf(entries.subList(count, entries.size())), base.index(), acknowledged);
+        List<Entry> rest = entries.subList(count, entries.size());
+        List<Entry> uncommitted = entries.subList(committedCount, entries.size());
+        if (uncommitted.stream().mapToLong(LogReplay::bytes).sum() < source.unappliedBytesMax()) {
+            return new RaftStart(hardState, base, List.copyOf(rest), base.index(), acknowledged);
+        }
+        source.uncommitted().takeAtStart(uncommitted);
+        return new RaftStart(hardState, base, rest, base.index(), acknowledged);
     }
 
     /** Whether the replay changes the configuration. */

@@ -1,8 +1,8 @@
 package dev.quoin.server.raft;
 
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,16 +11,18 @@ import java.util.function.Consumer;
 /**
  * The queue of other members' messages for Raft's thread, bounded in count and bytes. At the bound on the count,
  * appends, heartbeats, proposals and read requests are dropped. Votes and responses, which are small and few, are
- * dropped only at twice that count.
+ * dropped only at twice that count. Large messages never take the room of small ones.
  */
 final class MessageInbox {
 
     private static final int WAITING_MAX = 4_096;
-    static final long WAITING_BYTES_MAX = Math.min(128, (MemberJvm.heapBytes() >> 20) / 8) << 20;
+    static final long WAITING_BYTES_MAX = MemoryShare.INBOX.bytes();
+    private static final long SMALL_BYTES_MAX = MemoryShare.SMALL_MESSAGES.bytes() / 2;
 
     private final SerialExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong largeBytes = new AtomicLong();
+    private final AtomicLong smallBytes = new AtomicLong();
 
     MessageInbox(SerialExecutor executor) {
         this.executor = executor;
@@ -30,8 +32,11 @@ final class MessageInbox {
     boolean take(Message message, Consumer<Message> step) {
         long bytes = bytes(message);
         int most = sentAgain(message) ? WAITING_MAX : 2 * WAITING_MAX;
-        boolean alone = waiting.get() == 0;
-        if (waiting.get() >= most || (!alone && waitingBytes.get() + bytes > WAITING_BYTES_MAX)) {
+        boolean small = bytes <= LogRoom.SMALL_ENTRY_BYTES;
+        AtomicLong waitingBytes = small ? smallBytes : largeBytes;
+        long before = waitingBytes.get();
+        boolean fits = bytes == 0 || before == 0 || before + bytes <= (small ? SMALL_BYTES_MAX : WAITING_BYTES_MAX);
+        if (waiting.get() >= most || !fits) {
             return false;
         }
         waiting.incrementAndGet();

@@ -1,6 +1,5 @@
 package dev.quoin.server.raft;
 
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftLoop {
 
-    /** Large proposals wait while the entries that are not applied yet exceed this size. */
-    private static final long UNAPPLIED_BYTES_MAX = MemberJvm.heapBytes() / 6;
-
     private final Raft raft;
     private final long id;
     private final LoopSettings settings;
@@ -35,6 +31,8 @@ public final class RaftLoop {
     private final SerialExecutor executor;
     private final MessageInbox inbox;
     private final ForwardedProposals forwarded;
+    private final UnappliedLog unapplied;
+    private final LogRoom room;
     private final DiskStall stall;
     private final StepDown stepDown;
     private final DepartedLeader departedLeader;
@@ -43,6 +41,10 @@ public final class RaftLoop {
     private final RaftClock clock;
     private final ReadyHandler readyHandler;
     private final WalSource source;
+
+    /** Whether Raft's thread has work that waits for entries to be applied. */
+    private volatile boolean awaitsApply;
+
     private volatile boolean tickQueued;
     private volatile @Nullable RaftListener listener;
     private boolean electsAlone;
@@ -67,15 +69,22 @@ public final class RaftLoop {
         this.source = source;
         source.afterRead(() -> executor.submit(raft::tellCommit));
         this.inbox = new MessageInbox(executor);
-        this.forwarded = new ForwardedProposals(raft, this::hasRoom, settings.electionTicks());
+        this.unapplied = new UnappliedLog(raft, id, source.unappliedBytesMax(), applyLoop, source.uncommitted());
+        this.room = new LogRoom(raft, id, source.unappliedBytesMax(), unapplied::bytes);
+        applyLoop.afterApply(() -> {
+            if (awaitsApply) {
+                executor.submit(() -> {});
+            }
+        });
+        this.forwarded = new ForwardedProposals(raft, room, settings.electionTicks());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
         this.departedLeader = new DepartedLeader(id, settings.electionTicks());
-        this.conflicts = new LogConflicts(settings.electionTicks());
+        this.conflicts = new LogConflicts(settings.electionTicks(), source.uncommitted()::supplies);
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
         this.readyHandler = new ReadyHandler(
-                raft, logWriter, applyLoop, source.log(), transport, executor, status, clock, forwarded);
+                raft, logWriter, applyLoop, source.log(), transport, executor, status, clock, forwarded, unapplied);
         readyHandler.publishStatus();
     }
 
@@ -123,6 +132,7 @@ public final class RaftLoop {
         clock.tick(readyHandler.outstanding(), stall.stalled());
         stepDown.tick(raft);
         forwarded.tick();
+        room.tick();
         source.tick(raft);
         conflicts.tick();
     }
@@ -143,13 +153,16 @@ public final class RaftLoop {
         clock.standBack();
     }
 
-    /** Proposes an entry; {@code dropped} runs if it certainly did not get into the log. */
-    public void propose(byte[] data, Consumer<ProposalDroppedException> dropped) {
+    /** Proposes a client's entry when the log has room for it. */
+    public void propose(byte[] data, Proposal proposal) {
+        executor.submit(() -> room.propose(data, proposal));
+    }
+
+    /** Proposes an entry that the cluster needs, ahead of those that wait; {@code dropped} runs if it did not get into the log. */
+    public void proposeEssential(byte[] data, Runnable dropped) {
         executor.submit(() -> {
-            try {
-                raft.propose(data);
-            } catch (ProposalDroppedException e) {
-                dropped.accept(e);
+            if (!room.proposeEssential(data)) {
+                dropped.run();
             }
         });
     }
@@ -157,13 +170,7 @@ public final class RaftLoop {
     /** Proposes an entry if this member leads in that term, and runs {@code refused} otherwise: it is not forwarded. */
     public void proposeAsLeader(long term, byte[] data, Runnable refused) {
         executor.submit(() -> {
-            if (raft.softState().role() != RaftRole.LEADER || raft.term() != term) {
-                refused.run();
-                return;
-            }
-            try {
-                raft.propose(data);
-            } catch (ProposalDroppedException e) {
+            if (raft.softState().role() != RaftRole.LEADER || raft.term() != term || !room.proposeEssential(data)) {
                 refused.run();
             }
         });
@@ -187,9 +194,11 @@ public final class RaftLoop {
 
     /** Queues another member's message; false if it was dropped because a queue is full. The leader repeats a dropped append. */
     public boolean receive(Message message) {
-        boolean appends =
-                message.type() == MessageType.APP && !message.entries().isEmpty();
-        return !(appends && applyLoop.full()) && inbox.take(message, this::step);
+        return !(appends(message) && applyLoop.full()) && inbox.take(message, this::step);
+    }
+
+    private static boolean appends(Message message) {
+        return message.type() == MessageType.APP && !message.entries().isEmpty();
     }
 
     /** Bytes appended to the WAL since it was opened. Any thread. */
@@ -202,24 +211,12 @@ public final class RaftLoop {
         return source;
     }
 
-    /** The index that must be applied before the heap has room for a proposal of this size. Any thread. */
-    public long roomAfter(int proposalBytes) {
-        return proposalBytes > ForwardedProposals.SMALL_ENTRY_BYTES
-                ? source.log().lastBefore(UNAPPLIED_BYTES_MAX)
-                : 0;
-    }
-
-    private boolean hasRoom() {
-        long cached = source.log().bytesBetween(raft.firstIndex() - 1, applyLoop.applied());
-        return raft.logBytes() - cached <= UNAPPLIED_BYTES_MAX;
-    }
-
     public LogConflicts conflicts() {
         return conflicts;
     }
 
     private void step(Message message) {
-        if (conflicts.refuses(raft, message)) {
+        if (conflicts.refuses(raft, message) || (appends(message) && unapplied.refusesAppends())) {
             return;
         }
         RaftListener present = listener;
@@ -316,7 +313,8 @@ public final class RaftLoop {
     public boolean close(boolean another) throws IOException {
         boolean applied = applyLoop.close();
         executor.close();
-        List<Entry> left = another && executor.ended() ? source.sinceSnapshot(raft) : null;
+        boolean leaves = another && executor.ended() && source.uncommitted().isEmpty();
+        List<Entry> left = leaves ? source.sinceSnapshot(raft) : null;
         source.close();
         logWriter.close(executor.ended(), left);
         return applied && executor.ended();
@@ -338,7 +336,19 @@ public final class RaftLoop {
 
     /** Runs after each burst of tasks on Raft's thread. */
     private void work() {
-        source.compact(raft, applyLoop.applied());
-        readyHandler.work();
+        do {
+            long before = raft.logBytes();
+            source.compact(raft, applyLoop.applied());
+            unapplied.compacted(before - raft.logBytes());
+            // Set before the room is looked at, so that an apply that ends meanwhile is not missed.
+            boolean awaits = room.hasWaiters()
+                    || !source.uncommitted().isEmpty()
+                    || source.uncommitted().isTaking();
+            if (awaits != awaitsApply) {
+                awaitsApply = awaits;
+            }
+            room.grant();
+            readyHandler.work();
+        } while (room.grant());
     }
 }

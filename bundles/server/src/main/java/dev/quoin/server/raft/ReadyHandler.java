@@ -33,6 +33,7 @@ final class ReadyHandler {
     private final RaftStatus status;
     private final RaftClock clock;
     private final ForwardedProposals forwarded;
+    private final UnappliedLog unapplied;
     private @Nullable RaftListener listener;
     private SoftState softState = new SoftState(Raft.NONE, RaftRole.FOLLOWER);
     private boolean outstanding;
@@ -47,7 +48,8 @@ final class ReadyHandler {
             SerialExecutor executor,
             RaftStatus status,
             RaftClock clock,
-            ForwardedProposals forwarded) {
+            ForwardedProposals forwarded,
+            UnappliedLog unapplied) {
         this.raft = raft;
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
@@ -57,6 +59,7 @@ final class ReadyHandler {
         this.status = status;
         this.clock = clock;
         this.forwarded = forwarded;
+        this.unapplied = unapplied;
     }
 
     /** Starts Raft's executor. */
@@ -80,13 +83,18 @@ final class ReadyHandler {
 
     /** Handles each Ready, until one has to wait for the log's thread or none is left. */
     void work() {
-        while (!broken && !outstanding && raft.hasReady()) {
+        while (!broken && !outstanding && hasReady()) {
             handle(raft.ready());
         }
         if (outstanding && !broken) {
             sendUrgent();
         }
         publishStatus();
+    }
+
+    private boolean hasReady() {
+        unapplied.update();
+        return raft.hasReady();
     }
 
     /** While a Ready is persisted: reports a change of leader and confirmed reads, and sends what needs no write. */
@@ -126,6 +134,7 @@ final class ReadyHandler {
         Snapshot snapshot = ready.snapshot();
         if (snapshot != null) {
             outstanding = true;
+            unapplied.replaced();
             committed.restartAfter(snapshot.metadata());
             logWriter.installThen(
                     snapshot,
@@ -198,6 +207,7 @@ final class ReadyHandler {
             return;
         }
         committed.add(entries);
+        unapplied.handedOut(entries);
         if (status.soleVoter() && executor.quiet() && applyLoop.tryApply(entries)) {
             return;
         }

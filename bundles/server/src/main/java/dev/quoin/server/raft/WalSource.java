@@ -6,6 +6,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotSource;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import java.io.IOException;
@@ -58,6 +59,8 @@ public final class WalSource implements LogSource {
     private final CommittedLog log;
     private final @Nullable LogReader reader;
     private final MemberExecutors.Pool pool;
+    private final UncommittedLog uncommitted;
+    private final long unappliedBytesMax = MemoryShare.LOG.bytes();
     private final Map<Long, Read> reads = new HashMap<>();
     private SnapshotSource snapshots = SnapshotSource.NONE;
     private Runnable readEnded = () -> {};
@@ -72,6 +75,16 @@ public final class WalSource implements LogSource {
         this.log = log;
         this.reader = reader;
         this.pool = executors.pool("quoin-read-wal", 1, WAITING_MAX);
+        this.uncommitted = new UncommittedLog(reader, pool, unappliedBytesMax, () -> readEnded.run());
+    }
+
+    /** The heap for the entries that are not applied yet. */
+    long unappliedBytesMax() {
+        return unappliedBytesMax;
+    }
+
+    UncommittedLog uncommitted() {
+        return uncommitted;
     }
 
     /** Sets the source of snapshots. Called once, before the executors start. */
@@ -100,12 +113,18 @@ public final class WalSource implements LogSource {
 
     @Override
     public long term(long index) {
+        if (uncommitted.isUnapplied(index)) {
+            return uncommitted.term(index);
+        }
         asked = true;
         return reader == null ? UNKNOWN_TERM : log.term(index);
     }
 
     @Override
     public List<Entry> entries(long follower, long from) {
+        if (uncommitted.isUnapplied(from)) {
+            return uncommitted.entries(follower, from);
+        }
         EntryBlock block = log.blockOf(from);
         if (block == null) {
             // It was given up just now, so Raft's next attempt sends a snapshot.

@@ -12,6 +12,12 @@
  * checksum of each block that does. {@code WalSource} reads such blocks back on a fourth thread. At a start,
  * {@code LogReplay} applies the entries that are too old for the cache without Raft.
  *
+ * <h2>New entries</h2>
+ *
+ * <p>{@code UnappliedLog} counts each entry from its proposal until it is applied; the store's batches count it from then on.
+ * {@code LogRoom} makes proposals wait while that share is full. {@code UncommittedLog} keeps entries in the WAL if a member gets, or
+ * starts with, more uncommitted ones than its share.
+ *
  * <h2>Replication and batching</h2>
  *
  * <p>Appends are sent during the fsync, acks and votes after it. A hard state that only moves the commit index is

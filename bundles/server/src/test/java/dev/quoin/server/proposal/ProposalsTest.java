@@ -3,16 +3,18 @@ package dev.quoin.server.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
-import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.EntryType;
-import dev.quoin.api.raft.Ready;
+import dev.quoin.api.raft.RaftRole;
+import dev.quoin.api.raft.SoftState;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.env.fixture.RecordingMeters;
+import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.AuthStatusRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -34,7 +36,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -195,24 +196,38 @@ class ProposalsTest {
     }
 
     @Test
-    void letsLargeRequestsWaitWhileUnappliedEntriesFillTheirShareOfTheHeap() throws Exception {
-        byte[] data = new byte[(int) (MemberJvm.heapBytes() / 6 / 100)];
-        List<Entry> entries = LongStream.rangeClosed(1, 101)
-                .mapToObj(index -> new Entry(EntryType.NORMAL, 1, index, data))
-                .toList();
-        scripted.raft.says(new Ready(null, null, List.of(), List.of(), null, entries, List.of(), List.of(), false));
+    void letsRequestsWaitWhileUncommittedEntriesFillTheirShareButNoAlarm() throws Exception {
+        fillTheLog();
+        RecordedReply<PutResponse> answer = put("v");
+        AlarmRequest.Builder alarm = AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setAlarm(AlarmType.NOSPACE);
+        proposals.propose(InternalRaftRequest.newBuilder().setAlarm(alarm), outcome -> {});
+        assertThat(scripted.proposed()).singleElement().matches(InternalRaftRequest::hasAlarm);
+        scripted.raft.logBytes = 0;
+        Await.until("the put is proposed", () -> scripted.proposed().size() == 2);
+        assertThat(answer.answered()).isFalse();
+    }
+
+    @Test
+    void refusesWhatWaitedTooLongForRoomInTheLogAndNeverProposesItThen() throws Exception {
+        fillTheLog();
+        RecordedReply<PutResponse> answer = put("v");
         scripted.settle();
-        scripted.settle();
-        Proposing proposing = new Proposing(scripted, members.membership, clock, meters);
-        for (int size : List.of(2_000, 10)) {
-            PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[size]));
-            proposing.proposals.propose(InternalRaftRequest.newBuilder().setPut(put), outcome -> {});
-        }
+        clock.pass(Duration.ofNanos(ProposalScheduler.DELAY_NANOS_MAX + 1));
+        proposals.expire();
+        assertThat(answer.failure()).isEqualTo(EtcdError.TOO_MANY_REQUESTS.text());
+        scripted.raft.logBytes = 0;
+        put("later");
+        Await.until("a put is proposed", () -> !scripted.proposed().isEmpty());
         assertThat(scripted.proposed())
-                .map(entry -> entry.getPut().getValue().size())
-                .containsExactly(10);
-        proposing.applied.reached(10);
-        assertThat(scripted.proposed()).hasSize(2);
+                .map(entry -> entry.getPut().getValue().toStringUtf8())
+                .containsExactly("later");
+    }
+
+    private void fillTheLog() {
+        scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
+        scripted.raft.logBytes = MemoryShare.LOG.bytes();
     }
 
     @Test

@@ -6,19 +6,29 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.api.raft.RaftRole;
+import dev.quoin.api.raft.SoftState;
 import dev.quoin.server.fixture.ScriptedRaft;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ForwardedProposalsTest {
 
     private static final int ELECTION_TICKS = 50;
+    private static final long SHARE = 1 << 20;
 
     private final ScriptedRaft raft = new ScriptedRaft();
     private boolean hasRoom = true;
-    private final ForwardedProposals forwarded = new ForwardedProposals(raft, () -> hasRoom, ELECTION_TICKS);
+    private final LogRoom room = new LogRoom(raft, 1, SHARE, () -> hasRoom ? 0 : SHARE - 1_000);
+    private final ForwardedProposals forwarded = new ForwardedProposals(raft, room, ELECTION_TICKS);
+
+    @BeforeEach
+    void lead() {
+        raft.state = new SoftState(1, RaftRole.LEADER);
+    }
 
     @Test
     void whatComesDuringALeadershipTransferIsProposedAfterItInOrder() {
@@ -58,14 +68,14 @@ class ForwardedProposalsTest {
 
     @Test
     void largeOnesWaitWhileTooMuchIsUnapplied() {
-        String large = "l".repeat(ForwardedProposals.SMALL_ENTRY_BYTES + 1);
+        String large = "l".repeat(LogRoom.SMALL_ENTRY_BYTES + 1);
         hasRoom = false;
         forwarded.step(proposal(large));
         forwarded.step(proposal("small"));
         forwarded.tick();
         assertThat(proposed()).containsExactly("small");
         hasRoom = true;
-        forwarded.tick();
+        room.grant();
         assertThat(proposed()).containsExactly("small", large);
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogConflictsTest {
     private static final int ELECTION_TICKS = 10;
 
-    private final LogConflicts conflicts = new LogConflicts(ELECTION_TICKS);
+    private final LogConflicts conflicts = new LogConflicts(ELECTION_TICKS, index -> false);
     private final Raft raft = new RaftCores()
             .start(
                     RaftConfig.builder(1, new Random(1)).build(),

@@ -17,6 +17,7 @@ final class ProposalGateTest {
     private static final String LOOP = "dev.quoin.server.raft.RaftLoop";
     private static final String GATE = "dev.quoin.server.proposal.Proposals";
     private static final String SCHEDULER = "dev.quoin.server.proposal.ProposalScheduler";
+    private static final String ROOM = "dev.quoin.server.raft.LogRoom";
     private static final String FORWARDED = "dev.quoin.server.raft.ForwardedProposals";
 
     private static JavaClasses server = new ClassFileImporter().importClasses();
@@ -35,14 +36,22 @@ final class ProposalGateTest {
                 .and()
                 .doNotHaveFullyQualifiedName(SCHEDULER)
                 .should()
-                .callCodeUnitWhere(target(calls(LOOP, List.of("propose", "proposeAsLeader"))))
+                .callCodeUnitWhere(target(calls(LOOP, List.of("propose", "proposeEssential", "proposeAsLeader"))))
                 .orShould()
-                .callCodeUnitWhere(target(calls(SCHEDULER, List.of("propose", "submit"))))
+                .callCodeUnitWhere(target(calls(SCHEDULER, List.of("propose", "proposeEssential", "submit"))))
+                .check(server);
+        noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName(LOOP)
+                .should()
+                .callCodeUnitWhere(target(calls(ROOM, List.of("propose", "proposeEssential"))))
                 .check(server);
         // Those that another member handed over passed its list.
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName(LOOP)
+                .and()
+                .doNotHaveFullyQualifiedName(ROOM)
                 .and()
                 .doNotHaveFullyQualifiedName(FORWARDED)
                 .should()
