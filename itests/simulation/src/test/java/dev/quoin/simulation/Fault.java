@@ -9,6 +9,10 @@ enum Fault {
     LASTING_DELAY,
     /** Entries or a snapshot waited for a slow link. */
     LINK_SLOW,
+    /** Unapplied entries took more than half of a member's share for them. */
+    LOG_SHARE_USED,
+    /** A member had more uncommitted entries than its share, and dropped their data from the heap. */
+    ENTRIES_LEFT_TO_WAL,
     MESSAGE_DUPLICATED,
     /** It arrives after one that was sent later the same way. */
     MESSAGE_OVERTAKEN,

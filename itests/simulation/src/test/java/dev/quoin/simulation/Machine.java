@@ -242,10 +242,20 @@ final class Machine {
         world.scheduler().at(world.scheduler().now() + TimeUnit.MILLISECONDS.toNanos(millis), born, task);
     }
 
+    private OpenedMember openWithShares(MemberProcess born, OpenedMember.Context context, @Nullable ListedPlace found)
+            throws BootException, IOException {
+        world.heapShares().ifPresent(shares -> shares.drawFor(this));
+        try {
+            return OpenedMember.open(flags(), context, found, born::die, cause -> gaveUp(born, cause));
+        } finally {
+            world.heapShares().ifPresent(HeapShares::opened);
+        }
+    }
+
     private void open(MemberProcess born, OpenedMember.Context context, @Nullable ListedPlace found) {
         search = null;
         try {
-            OpenedMember opened = OpenedMember.open(flags(), context, found, born::die, cause -> gaveUp(born, cause));
+            OpenedMember opened = openWithShares(born, context, found);
             if (formerIds.contains(opened.id())) {
                 // It joined by the list of a member that lags. Who starts one so breaks Raft's assumptions, in etcd
                 // too.
@@ -350,6 +360,9 @@ final class Machine {
             bury(List.of(Crash.values()).get(random.nextInt(Crash.values().length)), anyRestartMillis());
         } else if (raft != null && member != null) {
             world.invariants().check(member.id(), raft, member.applied());
+            if (world.heapShares().isPresent()) {
+                world.heapShares().get().check(this, raft, member.applied());
+            }
             String version = member.clusterVersion();
             if (!version.equals(clusterVersion)) {
                 clusterVersion = version;

@@ -110,6 +110,7 @@ final class MachineTransport implements PeerTransport {
             there.receiver.introduced(local.memberId(), local.peerUrls());
         }
         there.active(local.memberId());
+        world.heapShares().ifPresent(shares -> shares.received(target, message));
         there.receiver.received(message);
     }
 

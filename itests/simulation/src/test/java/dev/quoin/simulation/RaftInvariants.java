@@ -118,7 +118,7 @@ final class RaftInvariants {
         while (from > first && before.termAt(from - 1) != raft.termAt(from - 1)) {
             from--;
         }
-        for (Entry entry : from <= last ? raft.entries(from, last + 1) : List.<Entry>of()) {
+        for (Entry entry : withData(raft, from, last)) {
             long termBefore = raft.termAt(entry.index() - 1);
             Held held = entries.putIfAbsent(new Position(entry.index(), entry.term()), new Held(entry, termBefore));
             require(
@@ -133,6 +133,20 @@ final class RaftInvariants {
         }
     }
 
+    /** An entry that a member has left to its WAL is compared once it has been read back, by what it does to the replica. */
+    private List<Entry> withData(Raft raft, long from, long last) {
+        if (from > last) {
+            return List.of();
+        }
+        return raft.entries(from, last + 1).stream()
+                .map(entry -> {
+                    boolean mayLackData = entry.size() == 0 && entry.index() > raft.applied();
+                    Held known = mayLackData ? entries.get(new Position(entry.index(), entry.term())) : null;
+                    return known == null ? entry : known.entry();
+                })
+                .toList();
+    }
+
     private void checkCommitted(long id, Raft raft, Seen before) {
         require(
                 Violation.COMMIT_INDEX_FELL,
@@ -141,7 +155,7 @@ final class RaftInvariants {
                 id,
                 raft.committed());
         long from = Math.max(before.committed + 1, raft.firstIndex());
-        for (Entry entry : from <= raft.committed() ? raft.entries(from, raft.committed() + 1) : List.<Entry>of()) {
+        for (Entry entry : withData(raft, from, raft.committed())) {
             Entry truth = committed.putIfAbsent(entry.index(), entry);
             require(
                     Violation.COMMITTED_ENTRY_CHANGED,

@@ -16,6 +16,8 @@ enum Violation {
     WRONG_ENTRY_SENT,
     /** A member cannot read an entry back though nothing is wrong with its disk. */
     WAL_UNREADABLE,
+    /** A member holds more on its heap than its share. */
+    HEAP_SHARE,
     /** A member's commit index fell. */
     COMMIT_INDEX_FELL,
     /** A member applied what it does not know to be committed. */

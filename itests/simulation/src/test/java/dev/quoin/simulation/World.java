@@ -48,6 +48,7 @@ final class World {
     private @Nullable V2Workload v2;
     private @Nullable WalReads walReads;
     private @Nullable DiskShares diskShares;
+    private @Nullable HeapShares heapShares;
     private boolean peace;
     private long numbers;
     private long thresholdSeed;
@@ -97,6 +98,7 @@ final class World {
         }
         if (Math.floorMod(seed, 3) == 1) {
             world.addSlowLinks();
+            world.addTinyShares(true);
         }
         return world;
     }
@@ -104,6 +106,15 @@ final class World {
     /** Now and then slows the links from the leader, for some seconds. Before {@link #run}. */
     void addSlowLinks() {
         network.slowLinks().strikeNowAndThen(this, new Random(random.nextLong()));
+    }
+
+    /** Adds {@link HeapShares}, which the members are told of or not. Before {@link #run}. */
+    void addTinyShares(boolean told) {
+        heapShares = new HeapShares(tally, new Random(random.nextLong()), told);
+    }
+
+    Optional<HeapShares> heapShares() {
+        return Optional.ofNullable(heapShares);
     }
 
     /** Gives the members a cache of a few entries, and lets some of their reads from the WAL fail. Before {@link #run}. */
