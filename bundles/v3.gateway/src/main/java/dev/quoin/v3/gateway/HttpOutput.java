@@ -17,6 +17,10 @@ final class HttpOutput implements Output {
     private static final Map<String, String> HEADERS =
             Map.of("Content-Type", JSON, "Grpc-Metadata-Content-Type", "application/grpc");
 
+    /** By default nginx holds back a response until its buffer is full, unless the response tells it not to. */
+    private static final Map<String, String> STREAM_HEADERS =
+            Map.of("Content-Type", JSON, "Grpc-Metadata-Content-Type", "application/grpc", "X-Accel-Buffering", "no");
+
     private final HttpResponder responder;
     private final boolean lines;
     private @Nullable HttpBody body;
@@ -37,7 +41,7 @@ final class HttpOutput implements Output {
             return true;
         }
         if (body == null) {
-            body = responder.stream(200, HEADERS);
+            body = responder.stream(200, lines ? STREAM_HEADERS : HEADERS);
         }
         if (!last || !lines) {
             return body.write(piece);
