@@ -3,9 +3,13 @@ package dev.quoin.endpoint.http;
 import dev.quoin.common.browser.WebPages;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What {@code --cors} and {@code --host-whitelist} mean for one kind of listener.
@@ -17,6 +21,12 @@ import java.util.Set;
 public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
     /** No web page has business with a peer port, whatever the flags say. */
     public static final AccessRules PEERS = new AccessRules(WebPages.NONE, Set.of(), false);
+
+    /** A browser lets only a page of the same origin send this header, because {@link #HEADERS} does not allow it to others. */
+    private static final String SAME_ORIGIN = "quoin-same-origin";
+
+    /** The console's scripts are the same for everybody. A page cannot add a header to the requests for them. */
+    private static final Pattern SCRIPT = Pattern.compile("/console/(?:[a-z]+/)?[A-Za-z0-9.]+\\.js");
 
     private static final String METHODS = "POST, GET, OPTIONS, PUT, DELETE";
     private static final String HEADERS = "accept, content-type, authorization";
@@ -32,6 +42,27 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
     /** The rules of a metrics port beside this client port. As in etcd, it has no CORS, and programs may use any name. */
     public AccessRules forMetrics() {
         return new AccessRules(new WebPages(Set.of(), pages.hosts()), Set.of(), false);
+    }
+
+    /**
+     * Returns empty if the request is no web page's, or that of a page which may use this port.
+     *
+     * <p>A reverse proxy replaces {@code Host} by default, and without TLS a browser does not say that a request is for its page's own
+     * origin. If the page proves that instead, {@code Origin} has the name under which the browser uses the port, and must pass too.
+     */
+    Optional<WebPages.Refusal> pageRefusal(HttpRequest request, boolean secure) {
+        HttpHeaders headers = request.headers();
+        Optional<WebPages.Refusal> refusal = pages.refusal(headers::get, secure);
+        if (!cors || refusal.isEmpty() || refusal.get().rebound()) {
+            return refusal;
+        }
+        boolean script = request.method().equals(HttpMethod.GET)
+                && SCRIPT.matcher(request.uri()).matches();
+        if (!script && !headers.contains(SAME_ORIGIN)) {
+            return refusal;
+        }
+        String used = headers.get(HttpHeaderNames.ORIGIN, "").replaceFirst("^https?://", "");
+        return pages.refusal(name -> name.equals("host") ? used : headers.get(name), secure);
     }
 
     boolean admitsHost(String hostHeader) {

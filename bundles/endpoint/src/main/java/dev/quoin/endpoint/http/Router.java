@@ -118,9 +118,8 @@ final class Router {
             exchange.fail(421, AccessRules.refusal(shown));
             return false;
         }
-        WebPages.Refusal page = access.pages()
-                .refusal(head.headers()::get, transport.session() != null)
-                .orElse(null);
+        WebPages.Refusal page =
+                access.pageRefusal(head, transport.session() != null).orElse(null);
         if (page != null) {
             LOG.atWarn()
                     .addKeyValue("listener", site.listener())
