@@ -9,9 +9,11 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.status.MemberProblems;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.service.auth.AuthCalls;
+import dev.quoin.server.status.AlarmProblems;
 import dev.quoin.server.status.StatusMonitor;
 import dev.quoin.server.status.StatusPages;
 import java.util.List;
@@ -81,11 +83,22 @@ public final class StatusComponent implements HttpHandler, MemberProblems {
 
     @Override
     public List<Problem> problems() {
-        List<Problem> voters = running()
-                .map(MemberHealth::new)
-                .map(MemberHealth::voterWarnings)
-                .orElse(List.of());
-        return Stream.concat(monitor.problems().stream(), voters.stream()).toList();
+        Optional<EtcdServer> server = running();
+        return Stream.of(
+                        monitor.problems(),
+                        server.map(StatusComponent::alarms).orElse(List.of()),
+                        monitor.unreachablePeers(),
+                        server.map(MemberHealth::new)
+                                .map(MemberHealth::voterWarnings)
+                                .orElse(List.of()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Problem> alarms(EtcdServer server) {
+        return AlarmProblems.of(
+                server.state().alarms().get(AlarmType.NONE),
+                server.state().membership().members());
     }
 
     /** A starting member refuses at once, so that the command can use another one. */

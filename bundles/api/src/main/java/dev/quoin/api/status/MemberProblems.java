@@ -8,7 +8,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface MemberProblems {
     /**
      * Returns a problem for each request filter or authenticator that another member has and this member lacks,
-     * followed by the problems of each {@link StatusSource}, and by the warnings about the cluster's voters.
+     * followed by the problems of each {@link StatusSource}, the active alarms, the peer URLs that
+     * do not answer, and the warnings about the cluster's voters.
      */
     List<Problem> problems();
 }

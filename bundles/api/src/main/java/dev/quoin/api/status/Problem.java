@@ -42,6 +42,8 @@ public record Problem(Code code, String text) {
         READ,
         CERTIFICATE,
         PEER_PROTECTION,
+        /** Another member does not answer at its peer URLs. */
+        PEER_UNREACHABLE,
         /** A problem of the OSGi container that the member runs in. */
         HOST,
         /** A {@link StatusSource} throws or hangs. */

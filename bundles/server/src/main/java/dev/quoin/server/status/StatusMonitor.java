@@ -51,6 +51,7 @@ public final class StatusMonitor implements AutoCloseable {
     /** The section {@link Report#DEPLOYMENT} of this member when it last asked the others. */
     private volatile Map<String, String> deployment = Map.of();
 
+    private final UnreachablePeers unreachable = new UnreachablePeers();
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
     private final AtomicLong pollsWithoutChange = new AtomicLong();
 
@@ -108,6 +109,13 @@ public final class StatusMonitor implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns a problem for each member that has not answered this member's last questions. */
+    public List<Problem> unreachablePeers() {
+        return serving.get()
+                .map(member -> unreachable.problems(member.members().get()))
+                .orElse(List.of());
+    }
+
     private List<Problem> current(BiFunction<Comparison, Long, List<Problem>> question) {
         LocalMember member = peers.isEmpty() ? null : serving.get().orElse(null);
         if (member == null) {
@@ -151,11 +159,14 @@ public final class StatusMonitor implements AutoCloseable {
     private void poll(LocalMember self) {
         List<ClusterMember> members = self.members().get();
         peers.keySet().retainAll(members.stream().map(ClusterMember::id).toList());
+        unreachable.retain(members);
         long polls = pollsWithoutChange.getAndIncrement();
         // A problem that has been mended must end soon.
         boolean due = polls < POLLS_UNTIL_QUIET || polls % QUIET_POLLS_BETWEEN_QUESTIONS == 0 || !logged.isEmpty();
         for (ClusterMember other : members) {
-            boolean wanted = other.id() != self.id() && other.started() && (due || !peers.containsKey(other.id()));
+            boolean wanted = other.id() != self.id()
+                    && other.started()
+                    && (due || !peers.containsKey(other.id()) || unreachable.isSuspect(other.id()));
             if (wanted && asking.add(other.id())) {
                 var unused = PeerReports.brief(self.inquiry(), other).thenAccept(answer -> {
                     answer.ifPresent(report -> {
@@ -163,6 +174,7 @@ public final class StatusMonitor implements AutoCloseable {
                             pollsWithoutChange.set(0);
                         }
                     });
+                    unreachable.asked(other.id(), answer.isPresent());
                     asking.remove(other.id());
                     timer.now(this::logChanges);
                 });

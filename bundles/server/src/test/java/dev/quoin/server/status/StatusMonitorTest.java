@@ -7,6 +7,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.FilterState;
+import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.Problem.Code;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.env.fixture.ManualClock;
@@ -67,6 +68,24 @@ class StatusMonitorTest {
 
         filters.add(new FilterState("example", "", true, FilterState.Condition.MISSING, "", 0, 0, 0));
         assertThat(monitor.problems()).isEmpty();
+    }
+
+    @Test
+    void aPeerUrlIsAProblemOnlyWhileItMissesSeveralQuestionsInARow() {
+        add(2, path -> withFilter(2, "idle"));
+        var answering = peers.get("m2");
+        executors.pass(POLL);
+        peers.put("m2", path -> CompletableFuture.failedFuture(new IOException("connection refused")));
+        executors.pass(POLL.multipliedBy(UnreachablePeers.MISSES_UNTIL_PROBLEM - 1));
+        assertThat(monitor.unreachablePeers()).isEmpty();
+
+        executors.pass(POLL);
+        assertThat(monitor.unreachablePeers()).map(Problem::code).containsExactly(Code.PEER_UNREACHABLE);
+
+        executors.pass(Duration.ofMinutes(2));
+        peers.put("m2", answering);
+        executors.pass(POLL);
+        assertThat(monitor.unreachablePeers()).isEmpty();
     }
 
     @Test
