@@ -15,7 +15,7 @@
 
   <properties>
     <javadoc.phase>package</javadoc.phase>
-    <javadoc.excluded>dev.quoin.api.backlog,dev.quoin.api.deploy,dev.quoin.api.discovery,dev.quoin.api.join,dev.quoin.api.operations,dev.quoin.api.providers,dev.quoin.api.release,dev.quoin.api.rights,dev.quoin.api.settings,dev.quoin.api.shares,dev.quoin.api.status,dev.quoin.api.trial</javadoc.excluded>
+    <javadoc.excluded>dev.quoin.api.backlog,dev.quoin.api.deploy,dev.quoin.api.discovery,dev.quoin.api.join,dev.quoin.api.login,dev.quoin.api.operations,dev.quoin.api.providers,dev.quoin.api.release,dev.quoin.api.rights,dev.quoin.api.settings,dev.quoin.api.shares,dev.quoin.api.status,dev.quoin.api.trial</javadoc.excluded>
   </properties>
 
   <dependencies>

@@ -56,6 +56,11 @@ public final class Scope implements AutoCloseable {
     }
 
     MemberException notServing() {
+        return notServing(source);
+    }
+
+    /** The refusal of a member that does not serve, with what it waits for. */
+    public static MemberException notServing(RequestSource source) {
         String step = source.waitingFor();
         if (step.isEmpty() && source.serving() == null && source.answering() != null) {
             return new MemberException(EtcdError.STOPPED, "the member is apart from its cluster; see its page /readyz");

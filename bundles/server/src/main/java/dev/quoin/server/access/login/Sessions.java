@@ -77,7 +77,7 @@ public final class Sessions {
         return digest(token.substring(0, dot)) + token.substring(dot);
     }
 
-    private static String digest(String secret) {
+    static String digest(String secret) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException e) {

@@ -20,6 +20,9 @@ public final class TokenForms {
     /** The end of a JWT's header, and claims that begin as the Base64 of a JSON object does. */
     private static final Pattern JWT = Pattern.compile("[\\w-]{10}\\.e[wy][\\w-]{20}");
 
+    /** A JWT's header, claims and signature. */
+    private static final Pattern SIGNED = Pattern.compile("e[wy][\\w-]*\\.e[wy][\\w-]*\\.[^.]*");
+
     private TokenForms() {}
 
     /** Whether the text contains a JWT or is one of the cluster's own tokens, and so must not be logged. */
@@ -27,6 +30,16 @@ public final class TokenForms {
         return JWT.matcher(text).region(0, Math.min(text.length(), CHARS_MAX)).find()
                 || Sessions.isToken(text)
                 || isEtcds(text);
+    }
+
+    /**
+     * The part of a token that all its valid spellings share. A simple token may name either of two entries, and a JWT's signature can
+     * be written in several ways.
+     */
+    static String core(String token) {
+        boolean varies =
+                SIMPLE.matcher(token).matches() || SIGNED.matcher(token).matches();
+        return varies ? token.substring(0, token.lastIndexOf('.')) : token;
     }
 
     /** Whether an authenticator may accept the text as a token: it fits into a header, and is none of the cluster's own. */

@@ -12,6 +12,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.access.login.ExternalLogins;
+import dev.quoin.server.access.login.Logouts;
 import dev.quoin.server.access.policy.Access.Scope;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class Authorizer {
     private final boolean clientCertAuth;
     private final Predicate<CompatibilityLevel> appliesFrom;
     private final Withdrawals withdrawals;
+    private final Logouts logouts = new Logouts();
 
     /** Without authenticators. */
     public Authorizer(
@@ -83,7 +85,14 @@ public final class Authorizer {
 
     /** See {@link AuthStore#apply}. The apply thread. */
     public String apply(StoreTxn txn, InternalRaftRequest entry, long index) throws MemberException {
+        if (entry.hasAuthenticate() && logouts.apply(entry.getAuthenticate())) {
+            withdrawals.applied(entry, store.state());
+            return "";
+        }
         String token = store.apply(txn, entry, index, rules());
+        if (entry.hasAuthUserDelete()) {
+            logouts.forget(entry.getAuthUserDelete().getName());
+        }
         if (!entry.hasAuthenticate()) {
             logins.passwordless().applied(entry);
             withdrawals.applied(entry, store.state());
@@ -232,17 +241,23 @@ public final class Authorizer {
         if (!caller.token().isEmpty()) {
             String token = token(caller);
             Identity own = store.identify(token);
-            if (own == null) {
-                return logins.identify(state, token);
-            }
             // A JWT stays validly signed after its user's password has changed.
-            return withdrawals.hasEnded(state, own) ? null : own;
+            if (own != null && withdrawals.hasEnded(state, own)) {
+                return null;
+            }
+            Identity known = own != null ? own : logins.identify(state, token);
+            return known == null || hasLoggedOut(known, caller) ? null : known;
         }
         if (caller.isLocal()) {
             return new Identity(AuthState.ROOT, state.revision());
         }
         boolean named = clientCertAuth && !caller.commonName().isEmpty();
         return named ? new Identity(caller.commonName(), state.revision()) : Identity.NONE;
+    }
+
+    /** Whether the user has given up the caller's token. */
+    boolean hasLoggedOut(Identity login, Caller caller) {
+        return logouts.contains(login.user(), token(caller));
     }
 
     private static Identity identity(InternalRaftRequest entry) {

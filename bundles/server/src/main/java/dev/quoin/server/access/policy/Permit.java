@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a call that was permitted may go on after users or roles have changed. One thread at a time.
  *
  * <p>It remembers the caller's user, and judges that user. So the call outlasts a simple token that has expired, and a JWT that a
- * change of somebody else's rights has made old. It does not outlast the user, nor the password that the caller logged in with.
+ * change of somebody else's rights has made old. It does not outlast the user, the password that the caller logged in with, or a logout.
  */
 public final class Permit {
     private final Authorizer authorizer;
@@ -56,6 +56,7 @@ public final class Permit {
         }
         boolean ended = known == null
                 || state.rolesOf(known.user()) == null
+                || authorizer.hasLoggedOut(known, caller)
                 || (byPassword && withdrawals().hasEnded(state, known));
         return ended ? loginExpired() : null;
     }

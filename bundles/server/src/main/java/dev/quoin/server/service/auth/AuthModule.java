@@ -1,5 +1,6 @@
 package dev.quoin.server.service.auth;
 
+import dev.quoin.api.login.Logins;
 import dev.quoin.server.access.AuthorizationFilter;
 import dev.quoin.server.access.FilterSettings;
 import dev.quoin.server.access.policy.Authorizer;
@@ -17,6 +18,7 @@ public final class AuthModule {
     private final Timer timer;
     private final AuthorizationFilter filter;
     private final AuthCalls service;
+    private final Logins logins;
 
     public AuthModule(MemberContext member, RequestPipeline pipeline, Authorizer authorizer) {
         this.authorizer = authorizer;
@@ -41,6 +43,7 @@ public final class AuthModule {
                 member::header,
                 member.level(),
                 dependencies.executors());
+        logins = new LoginCalls(authorizer, filter, pipeline.guard(), pipeline.proposals());
     }
 
     /** Schedules the reloading of the JWT keys. */
@@ -58,6 +61,10 @@ public final class AuthModule {
 
     public AuthorizationFilter filter() {
         return filter;
+    }
+
+    public Logins logins() {
+        return logins;
     }
 
     public AuthCalls service() {

@@ -1,0 +1,11 @@
+/**
+ * Who a client is logged in as, and the end of its login.
+ *
+ * <p>Implemented by {@code server}, and called by {@code console}. Plugins do not need this package.
+ */
+@Export
+@NullMarked
+package dev.quoin.api.login;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
