@@ -166,7 +166,6 @@
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.15.0</gson.version>
-    <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bytes.version>1.6.1</bytes.version>
     <nimbus.version>10.11.1</nimbus.version>

@@ -79,11 +79,7 @@ final class TarballIT {
                         "\norg.apache.felix:org.apache.felix.framework:");
         assertThat(notice)
                 .as("embedded")
-                .contains(
-                        "\nio.grpc:grpc-core:",
-                        "\norg.jetbrains.kotlin:",
-                        "\nio.opentelemetry:",
-                        "\norg.webjars.npm:uplot:");
+                .contains("\nio.grpc:grpc-core:", "\norg.jetbrains.kotlin:", "\nio.opentelemetry:", "\nnpm:uplot:");
         assertThat(notice.lines().filter(line -> line.startsWith("  licenses/")))
                 .isNotEmpty()
                 .allMatch(line -> Files.isRegularFile(home.resolve(line.strip())));

@@ -106,6 +106,9 @@ final class Inventory {
                 return new String(zip.getInputStream(list).readAllBytes(), UTF_8)
                         .lines()
                         .map(repository::named)
+                        .map(named -> named.isFromNpm()
+                                ? new Library(named.group(), named.artifact(), named.version(), jar)
+                                : named)
                         .toList();
             }
             if (zip.stream()

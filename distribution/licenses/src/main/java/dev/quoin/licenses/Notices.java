@@ -18,7 +18,8 @@ final class Notices {
 
             Quoin includes the libraries below. Each is named by its Maven coordinates, followed by its licence and by the files with its
             licence texts and notices. Where a library offers several licences, the one named here was chosen. The libraries are
-            unchanged, and their source code is at https://repo.maven.apache.org/maven2/ under the same coordinates.
+            unchanged, and their source code is at https://repo.maven.apache.org/maven2/ under the same coordinates. Those of the group
+            npm are packages of https://www.npmjs.com/.
             """;
 
     private Notices() {}

@@ -35,18 +35,18 @@ final class Sbom {
                   "type": "library", "bom-ref": %1$s,
                   "group": %2$s, "name": %3$s, "version": %4$s,
                   "purl": %1$s,
-                  "hashes": [{"alg": "SHA-256", "content": "%5$s"}],
+                  "hashes": [%5$s],
                   "licenses": [{"license": {"id": "%6$s"}}],
                   "evidence": {"occurrences": [%7$s]}
                 }\
             """.formatted(
-                            quoted(library.purl()),
-                            quoted(library.group()),
-                            quoted(library.artifact()),
-                            quoted(library.version()),
-                            sha256(library),
-                            entry.getValue().license(),
-                            occurrences));
+                    quoted(library.purl()),
+                    quoted(library.group()),
+                    quoted(library.artifact()),
+                    quoted(library.version()),
+                    library.isFromNpm() ? "" : "{\"alg\": \"SHA-256\", \"content\": \"" + sha256(library) + "\"}",
+                    entry.getValue().license(),
+                    occurrences));
         }
         String all = String.join(",\n", components);
         String references = libraries.keySet().stream()

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +32,9 @@ record Terms(String license, SortedMap<String, String> texts) {
 
     /** Refuses a library whose licence is not in {@code accepted.txt}, or whose licence text is missing. */
     static Terms of(Library library, LocalRepository repository) throws IOException, LicenseException {
+        if (library.isFromNpm()) {
+            return ofCopy(library);
+        }
         SortedMap<String, String> texts = new TreeMap<>();
         List<String> declared;
         try (JarFile jar = new JarFile(library.jar().toFile(), false)) {
@@ -55,6 +59,24 @@ record Terms(String license, SortedMap<String, String> texts) {
         }
         common.ifPresent(text -> texts.put(license + ".txt", text));
         return new Terms(license, texts);
+    }
+
+    /** Our jar has the package's licence text, and beside it the licence's identifier. */
+    private static Terms ofCopy(Library library) throws IOException, LicenseException {
+        String folder = library.group() + "/" + library.artifact() + "/";
+        try (JarFile jar = new JarFile(library.jar().toFile(), false)) {
+            String license = choose(library, List.of(read(jar, "META-INF/licenses/" + folder + "SPDX")));
+            String text = read(jar, "META-INF/licenses/" + folder + "LICENSE");
+            return new Terms(license, new TreeMap<>(Map.of(folder + "LICENSE", text)));
+        }
+    }
+
+    private static String read(JarFile jar, String name) throws IOException, LicenseException {
+        JarEntry entry = jar.getJarEntry(name);
+        if (entry == null) {
+            throw new LicenseException(jar.getName() + " lacks " + name);
+        }
+        return new String(jar.getInputStream(entry).readAllBytes(), UTF_8);
     }
 
     private static Optional<String> header(@Nullable Manifest manifest) {

@@ -80,6 +80,29 @@ final class MainTest {
     }
 
     @Test
+    void namesAPackageThatIsCopiedFromNpm() throws Exception {
+        zip(
+                home.resolve("system/ours.jar"),
+                Map.of(
+                        "dev/quoin/A.class",
+                        "",
+                        Inventory.EMBEDDED,
+                        "npm:chart:2.1\n",
+                        "META-INF/licenses/npm/chart/SPDX",
+                        "MIT\n",
+                        "META-INF/licenses/npm/chart/LICENSE",
+                        "Copyright chart"));
+        build();
+        assertThat(home.resolve("NOTICE")).content().endsWith("npm:chart:2.1\n  MIT\n  licenses/npm/chart/LICENSE\n");
+        assertThat(home.resolve("licenses/npm/chart/LICENSE")).hasContent("Copyright chart");
+        byte[] sbom = Files.readAllBytes(home.resolve("sbom.cdx.json"));
+        assertThat(new JsonParser().validate(sbom, Version.VERSION_16)).isEmpty();
+        assertThat(new JsonParser().parse(sbom).getComponents())
+                .map(Component::getPurl)
+                .containsExactly("pkg:npm/chart@2.1");
+    }
+
+    @Test
     void namesALibraryThatIsEmbeddedAsAWholeJar() throws Exception {
         Path nested = library("nested", APACHE, Map.of("a/A.class", "code"));
         Path classes = Files.createDirectories(directory.resolve("classes"));
