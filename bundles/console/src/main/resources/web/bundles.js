@@ -1,19 +1,27 @@
 // The Bundles page: the core services, storage backends, request filters and bundles.
-import { own, sleep } from "./api.js";
-import { action, ask, bad, card, count, fill, good, h, load, muted, progress, size, table } from "./dom.js";
+import { own } from "./api.js";
+import { action, ask, bad, card, count, fill, good, h, muted, progress, size, table } from "./dom.js";
 import { startCommand } from "./failures.js";
+import { sleep } from "./http.js";
+import { panel } from "./panel.js";
 import { partsCard, yours } from "./parts.js";
 import { shortName } from "./stopped.js";
+
+const POLL_MILLIS = 2000;
+
+function stepProgress(step) {
+  const amount = step.keysTotal
+    ? ` (${count(step.keys)} of ${count(step.keysTotal)} keys)`
+    : step.bytes
+      ? ` (${size(step.bytes)})`
+      : "";
+  return progress(`${step.operation}: ${step.text}${amount}`, step.keys, step.keysTotal);
+}
 
 /** Shows an operation's progress in an element, and returns its result. */
 export async function followOperation(step, element, signal) {
   while (step.outcome === "UNDER_WAY" && !signal.aborted) {
-    const amount = step.keysTotal
-      ? ` (${count(step.keys)} of ${count(step.keysTotal)} keys)`
-      : step.bytes
-        ? ` (${size(step.bytes)})`
-        : "";
-    fill(element, progress(`${step.operation}: ${step.text}${amount}`, step.keys, step.keysTotal));
+    fill(element, stepProgress(step));
     await sleep(500);
     try {
       step = (await own("parts")).step || { ...step, outcome: "FAILED", text: "the member has restarted", advice: "" };
@@ -48,12 +56,7 @@ const filterRow = ({ bundle, name, required, state, problem, calls, refusals, na
 ];
 
 export function bundlesPage(main, signal) {
-  const [content, outcome] = [h("div", { class: "split" }), h("div")];
-  const finish = async (step) => {
-    const result = await followOperation(step, outcome, signal);
-    if (!signal.aborted) await draw();
-    return result;
-  };
+  const outcome = h("div");
   const switchTo = async ({ name, durable }) => {
     const agreed = await ask(
       "Switch backend",
@@ -62,7 +65,7 @@ export function bundlesPage(main, signal) {
         ? "Other members are not changed."
         : `${name} keeps the data in memory: it must fit there, and is rebuilt at each start.`,
     );
-    return agreed && finish(await own(`backend?name=${encodeURIComponent(name)}`, "POST"));
+    return agreed && followOperation(await own(`backend?name=${encodeURIComponent(name)}`, "POST"), outcome, signal);
   };
   const backendRow = (backend, writable) => [
     backend.name,
@@ -71,14 +74,7 @@ export function bundlesPage(main, signal) {
       ? h("strong", {}, `active, ${size(backend.size)}`)
       : action(`Switch to ${backend.name}`, outcome, () => switchTo(backend), { disabled: !writable }),
   ];
-  let first = true;
-  const cards = async () => {
-    const { writable, backends, bundles, filters = [], services = [], step } = await own("parts");
-    if (first && step && step.outcome === "UNDER_WAY")
-      finish(step)
-        .catch((error) => bad(error.message))
-        .then((result) => fill(outcome, result));
-    first = false;
+  const cards = ({ writable, backends, bundles, filters = [], services = [], step }) => {
     bundles.sort((a, b) => (a.state === "RUNNING") - (b.state === "RUNNING") || a.own - b.own);
     const backendRows = backends.map((backend) => backendRow(backend, writable));
     return [
@@ -87,6 +83,10 @@ export function bundlesPage(main, signal) {
         "Storage backend",
         !writable && muted("Read-only while authentication is off. Use the quoin commands on the member's machine."),
         table(["Name", "Stored in", "State"], backendRows, "No backend is installed."),
+        step &&
+          (step.outcome === "UNDER_WAY"
+            ? stepProgress(step)
+            : muted(`Last operation: ${step.operation}: ${step.text}`)),
       ),
       card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.")),
       card(
@@ -95,7 +95,10 @@ export function bundlesPage(main, signal) {
       ),
     ];
   };
-  const draw = () => load(content, cards, true);
-  fill(main, outcome, content);
-  draw();
+  const render = (parts) => h("div", { class: "split" }, cards(parts));
+  fill(
+    main,
+    outcome,
+    panel(() => own("parts"), render, { every: POLL_MILLIS }),
+  );
 }

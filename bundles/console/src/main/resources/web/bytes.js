@@ -50,6 +50,14 @@ export function brief(bytes) {
   return characters.join("");
 }
 
+/** As `show`, for the beginning of a value. It does not cut a character in two. */
+export function preview(bytes, length) {
+  if (bytes.length <= length) return show(bytes);
+  let end = length;
+  while (end > length - 3 && /[\x80-\xbf]/.test(bytes[end])) end--;
+  return `${show(bytes.slice(0, end))}…`;
+}
+
 /** The reverse of `show`. */
 export const parseKey = (text) =>
   fromText(text).replace(/\\(?:\\|x([0-9a-f]{2}))/gi, (all, hex) =>

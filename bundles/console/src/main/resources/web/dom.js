@@ -5,7 +5,7 @@ const nodes = (children) => children.flat(Infinity).filter((child) => child || c
 export function h(tag, attributes, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes || {})) {
-    if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
+    if (name.startsWith("on")) element[name] = value;
     else if (value !== false && value !== undefined) element.setAttribute(name, value === true ? "" : value);
   }
   element.append(...nodes(children));
@@ -64,45 +64,53 @@ export function table(headings, rows, empty, style = headings.length > 2 && "sta
   );
 }
 
-function patch(old, next) {
-  if (old.isEqualNode(next)) return;
-  const [olds, nexts] = [[...old.childNodes], [...next.childNodes]];
-  const alike =
-    olds.length === nexts.length && old.nodeName !== "BUTTON" && old.cloneNode().isEqualNode(next.cloneNode());
-  if (alike) olds.forEach((child, i) => patch(child, nexts[i]));
-  else old.replaceWith(next);
+/** Marks an element with a state of its own. `update` leaves it alone while its parent has one with that key. */
+export function kept(key, element) {
+  element.dataset.kept = key;
+  return element;
+}
+
+const keyOf = (node) => node.dataset && node.dataset.kept;
+
+/** The old node, changed to look and act like the next one, or else the next one. */
+function patched(old, next) {
+  if (!old || !old.cloneNode().isEqualNode(next.cloneNode())) return next;
+  if (old.nodeName === "BUTTON") old.onclick = next.onclick;
+  patchChildren(old, [...next.childNodes]);
+  return old;
+}
+
+function patchChildren(parent, nexts) {
+  const olds = [...parent.childNodes];
+  const byKey = new Map(olds.map((old) => [keyOf(old), old]));
+  const plain = olds.filter((old) => keyOf(old) === undefined);
+  const counterpart = (next) =>
+    keyOf(next) === undefined ? patched(plain.shift(), next) : byKey.get(keyOf(next)) || next;
+  const wanted = new Set(nexts.map(counterpart));
+  olds.forEach((old) => wanted.has(old) || old.remove());
+  let position = parent.firstChild;
+  for (const node of wanted) {
+    if (node === position) position = position.nextSibling;
+    else parent.insertBefore(node, position);
+  }
 }
 
 /** As `fill`, but what is unchanged is left alone, so that it stays selected and is not announced again. */
 export function update(element, ...children) {
-  const next = h("div", {}, children);
-  if (element.firstChild) patch(element.firstChild, next);
-  else element.append(next);
+  const asNode = (child) => (child instanceof Node ? child : document.createTextNode(child));
+  patchChildren(element, nodes(children).map(asNode));
 }
 
-/**
- * Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. After an outage,
- * `reload` repeats it if it failed or is `perishable`.
- */
-export async function load(element, produce, perishable = false) {
-  const turn = (element.turn = { reload: null });
+/** Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. */
+export async function load(element, produce) {
+  const turn = (element.turn = {});
   fill(element, muted("Loading…"));
-  let failed = false;
-  const content = await Promise.resolve()
-    .then(produce)
-    .catch((error) => {
-      failed = true;
-      return failure(error);
-    });
-  if (element.turn !== turn) return;
-  fill(element, content);
-  if (failed || perishable) turn.reload = () => load(element, produce, perishable);
+  const content = await Promise.resolve().then(produce).catch(failure);
+  if (element.turn === turn) fill(element, content);
 }
 
-/** Leaves edits and the outcomes of actions alone. */
-export function reload(parent) {
-  for (const { turn } of parent.querySelectorAll("div, section, pre")) if (turn && turn.reload) turn.reload();
-}
+/** Has every panel read again, because the user may have changed something. */
+export const announceAction = () => document.dispatchEvent(new Event("action"));
 
 /** A handler that runs one action at a time, and shows its result or failure in `outcome`. */
 function guarded(outcome, action) {
@@ -111,9 +119,9 @@ function guarded(outcome, action) {
     const control = event.currentTarget;
     if (control.hasAttribute("aria-disabled")) return;
     control.setAttribute("aria-disabled", "true");
-    outcome.turn = null;
     fill(outcome, await Promise.resolve().then(action).catch(failure));
     control.removeAttribute("aria-disabled");
+    announceAction();
   };
 }
 
@@ -131,7 +139,7 @@ export function ask(verb, ...consequences) {
       "dialog",
       { "aria-label": verb },
       h("h2", {}, `${verb}?`),
-      consequences.map((part) => (typeof part === "string" ? h("p", {}, part) : part)),
+      consequences.flat().map((part) => (typeof part === "string" ? h("p", {}, part) : part)),
       row(
         button("Cancel", () => dialog.close(), { autofocus: true }),
         button(verb, () => dialog.close("yes"), DANGER),
@@ -146,28 +154,12 @@ export function ask(verb, ...consequences) {
   });
 }
 
-/** A list that loads a page at a time. `page(cursor)` returns `{items, next}`. */
-export async function paged(page, empty) {
-  const list = h("ul");
-  const outcome = h("div");
-  let cursor;
-  const extend = async () => {
-    const { items, next } = await page(cursor);
-    list.append(...items.map((item) => h("li", {}, item)));
-    cursor = next;
-    more.hidden = next === undefined;
-  };
-  const more = action("Show more", outcome, extend);
-  await extend();
-  return list.children.length || !more.hidden ? [list, more, outcome] : muted(empty);
-}
-
-/** A folder that loads its content each time it is opened. */
+/** A folder that has its content only while it is open. */
 export function folder(label, produce) {
   const content = h("div");
   return h(
     "details",
-    { ontoggle: (event) => event.target.open && load(content, produce) },
+    { ontoggle: (event) => load(content, () => event.target.open && produce()) },
     h("summary", {}, label),
     content,
   );

@@ -1,16 +1,19 @@
 // Navigation. A page is a function that fills an element, and stops its work when its signal aborts. It may return a
 // function that takes the URL's parameters, now and whenever they change.
-import { accessPage } from "./access.js";
-import { logOut, session, sleep } from "./api.js";
+import { accessPage } from "./access/page.js";
+import { session } from "./api.js";
 import { bundlesPage } from "./bundles.js";
 import { brief, parseKey } from "./bytes.js";
 import { clusterPage } from "./cluster/page.js";
-import { button, failure, fill, h, muted, reload } from "./dom.js";
+import { button, failure, fill, h, muted, update } from "./dom.js";
+import { hasUnsavedEdit, mayDiscardEdit } from "./edits.js";
+import { followMember } from "./heartbeat.js";
 import { keysPage } from "./keys/page.js";
 import { leasesPage } from "./leases/page.js";
+import { hasHiddenEdit, isPaused, logOut, token } from "./login.js";
 import { readSession } from "./permissions.js";
 import { followReadiness } from "./readiness.js";
-import { currentView, href } from "./routes.js";
+import { currentView, href, subject } from "./routes.js";
 import { spacePage } from "./space/page.js";
 
 const PAGES = new Map([
@@ -21,73 +24,67 @@ const PAGES = new Map([
   ["access", ["Access", accessPage]],
   ["bundles", ["Bundles", bundlesPage]],
 ]);
-const FORMER_NAMES = new Map([["parts", "bundles"]]);
-const SESSION_POLL_MILLIS = 2000;
 const main = document.querySelector("main");
-let shownSession = "";
+let knowsSession = false;
+let checking = false;
 let shown = null;
-
-function closePage() {
-  if (shown) shown.controller.abort();
-  shown = null;
-}
 
 function route() {
   const { page, parameters } = currentView();
-  const name = PAGES.has(page) ? page : FORMER_NAMES.get(page) || "cluster";
+  const name = PAGES.has(page) ? page : "cluster";
   const [title, openPage] = PAGES.get(name);
-  document.title = `${parameters.key ? `${brief(parseKey(parameters.key))} · ` : ""}${title} · Quoin console`;
   const link = ([each, [label]]) => h("a", { href: href(each), "aria-current": each === name && "page" }, label);
   fill(document.querySelector("nav"), [...PAGES].map(link));
-  if (!shownSession) return;
-  if (!shown || shown.name !== name) {
-    closePage();
+  if (!knowsSession || isPaused()) return;
+  document.title = `${parameters.key ? `${brief(parseKey(parameters.key))} · ` : ""}${title} · Quoin console`;
+  if (!shown || shown.name !== name || isForAnotherSession()) {
+    if (shown) shown.controller.abort();
     const controller = new AbortController();
-    shown = { name, controller, showView: openPage(main, controller.signal) };
+    shown = { name, controller, session: JSON.stringify(session), showView: openPage(main, controller.signal) };
     main.focus({ preventScroll: true });
   }
+  Object.assign(shown, { hash: location.hash, subject: subject() });
   if (shown.showView) shown.showView(parameters);
 }
 
-/** If the user or its permissions have changed, shows that, and opens the page again unless that would lose an edit. */
-async function checkSession() {
-  await readSession();
-  if (shownSession === JSON.stringify(session)) return;
-  shownSession = JSON.stringify(session);
-  fill(
+/** Whether the user or its permissions have changed, and opening the page again would lose nothing. */
+const isForAnotherSession = () =>
+  shown.session !== JSON.stringify(session) && !hasUnsavedEdit(main) && !document.querySelector("dialog");
+
+/** Goes back to the view that is shown, until the user agrees to lose its edit. */
+async function navigate() {
+  if (shown && shown.subject !== subject() && hasUnsavedEdit(main)) {
+    const wanted = location.hash;
+    history.replaceState(null, "", shown.hash);
+    if (await mayDiscardEdit(main)) location.hash = wanted;
+  } else {
+    route();
+  }
+}
+
+async function onSession(described) {
+  if (checking) return;
+  checking = true;
+  await readSession(described);
+  checking = false;
+  knowsSession = true;
+  update(
     document.getElementById("user"),
     session.auth ? `${session.user} ` : "Authentication is off",
-    session.auth && sessionStorage.getItem("token") && button("Log out", logOut),
+    session.auth && token() && button("Log out", logOut),
   );
-  if (!shown || !document.querySelector("textarea, dialog")) closePage();
-  route();
+  if (!shown || isForAnotherSession()) route();
+  else if (shown.hash !== location.hash) navigate();
 }
 
-/** The page's own calls show why this fails. */
-const recheckSession = () => shownSession && checkSession().catch(() => {});
-
-async function start() {
-  addEventListener("hashchange", () => {
-    const before = shown;
-    route();
-    if (shown !== before) recheckSession();
-  });
-  route();
-  followReadiness(() => {
-    reload(main);
-    recheckSession();
-  });
-  while (!shownSession) {
-    await checkSession().catch((error) => {
-      fill(main, failure(error), muted("This page opens as soon as the member serves."));
-      return sleep(SESSION_POLL_MILLIS);
-    });
-  }
-  for (;;) {
-    await sleep(SESSION_POLL_MILLIS);
-    // Polling with a token would keep it alive.
-    if (!session.auth) await recheckSession();
-  }
+function onFailure(error) {
+  if (!shown && !isPaused()) update(main, failure(error), muted("This page opens as soon as the member serves."));
 }
 
-start();
+addEventListener("hashchange", navigate);
+addEventListener("beforeunload", (event) => {
+  if (hasUnsavedEdit(main) || hasHiddenEdit()) event.preventDefault();
+});
+route();
+followReadiness();
+followMember(onSession, onFailure);

@@ -1,5 +1,5 @@
 // This member's /metrics.
-import { send } from "./api.js";
+import { send } from "./http.js";
 
 /** Empty while the bundle `metrics` is stopped. */
 export async function metrics() {

@@ -29,7 +29,9 @@ export function partsCard(services, bundles) {
   });
   const drawn = card(
     "Parts",
-    muted("The core services of this member. A call passes each wrapper from the top, and ends at the provider in use."),
+    muted(
+      "The core services of this member. A call passes each wrapper from the top, and ends at the provider in use.",
+    ),
     h(
       "div",
       { class: "parts" },

@@ -1,5 +1,5 @@
 // What the user may do. This only decides which controls are offered: the member authorizes each call.
-import { own, session, v3 } from "./api.js";
+import { session, v3 } from "./api.js";
 import { prefixEnd, rangeOf } from "./bytes.js";
 
 /** The roles of a user, each with its permissions. */
@@ -23,23 +23,28 @@ function union(permissions) {
   return merged;
 }
 
-/** Reads who the user is, and what it may do. While its roles cannot be read, what was known of them stands. */
-export async function readSession() {
-  const next = await own("session");
-  if (next.root) return void Object.assign(session, next, { readable: null, writable: null });
-  const roles = await rolesOf(next.user).catch(() => null);
-  if (roles) {
-    const permissions = roles.flatMap((role) => role.permissions);
-    next.readable = union(permissions.filter(({ permType }) => permType !== "WRITE"));
-    next.writable = union(permissions.filter(({ permType }) => permType === "WRITE" || permType === "READWRITE"));
-  }
-  Object.assign(session, next);
+let known = "";
+
+/** Takes who the user is, and reads what it may do. While its roles cannot be read, what was known of them stands. */
+export async function readSession(described) {
+  if (known === JSON.stringify(described)) return;
+  const { auth, root, user } = described;
+  const roles = root ? [] : await rolesOf(user).catch(() => null);
+  Object.assign(session, { auth, root, user });
+  if (!roles) return;
+  const permissions = roles.flatMap((role) => role.permissions);
+  const allowing = (...types) => union(permissions.filter(({ permType = "READ" }) => types.includes(permType)));
+  session.readable = root ? null : allowing("READ", "READWRITE");
+  session.writable = root ? null : allowing("WRITE", "READWRITE");
+  known = JSON.stringify(described);
 }
+
+const covers = (ranges, from, to) => !ranges || ranges.some(([start, end]) => start <= from && to <= end);
 
 export const mayReadSomewhere = () => !session.readable || session.readable.length > 0;
 export const mayWriteSomewhere = () => !session.writable || session.writable.length > 0;
-export const mayWrite = (from, to = `${from}\0`) =>
-  !session.writable || session.writable.some(([start, end]) => start <= from && to <= end);
+export const mayRead = (key) => covers(session.readable, key, `${key}\0`);
+export const mayWrite = (from, to = `${from}\0`) => covers(session.writable, from, to);
 
 /** The parts of a prefix that the user may read. If there are none, the whole prefix, so that the member refuses it. */
 export function readableRanges(prefix) {

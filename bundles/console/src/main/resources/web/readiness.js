@@ -1,6 +1,6 @@
 // The banner of a member that does not serve. It says what /readyz tells anyone.
-import { outage, send, sleep } from "./api.js";
 import { h, update } from "./dom.js";
+import { send, sleep } from "./http.js";
 
 // Neither a quorum nor a vote is needed to show this member.
 const READYZ = "../readyz?exclude=linearizable_read&exclude=non_learner";
@@ -15,27 +15,14 @@ async function reasons() {
   return all.filter((reason) => !all.some((shorter) => shorter !== reason && reason.includes(shorter)));
 }
 
-/** Any other answer to a GET, a refusal too, shows that a bundle is back. */
-async function probeStoppedBundles() {
-  for (const [bundle, path] of [...outage.stoppedPaths]) {
-    if ((await send(path).catch((error) => error)).stopped) continue;
-    outage.stoppedPaths.delete(bundle);
-    outage.interrupted = true;
-  }
-}
+export const isReady = () => document.getElementById("unready").hidden;
 
-/** Keeps the banner up to date, and calls `onReady` after each outage. */
-export async function followReadiness(onReady) {
+export async function followReadiness() {
   const banner = document.getElementById("unready");
-  for (;;) {
+  for (; ; await sleep(POLL_MILLIS)) {
+    if (document.hidden) continue;
     const found = await reasons();
     update(banner, h("strong", {}, "This member is not ready: "), found.join("; "));
     banner.hidden = !found.length;
-    await probeStoppedBundles();
-    if (outage.interrupted && banner.hidden && document.getElementById("disconnected").hidden) {
-      outage.interrupted = false;
-      onReady();
-    }
-    await sleep(POLL_MILLIS);
   }
 }

@@ -14,6 +14,12 @@ export function currentView() {
   return { page, parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
+/** What the current view is about. The live watch and a key's history open and close beside that. */
+export function subject() {
+  const { page, parameters } = currentView();
+  return href(page, { ...parameters, watch: "", under: "", history: "" });
+}
+
 /** The URL of the current view with some parameters changed. */
 export function changedHref(changes) {
   const { page, parameters } = currentView();
@@ -34,11 +40,3 @@ export function keysHref(parameters) {
 }
 
 export const keyLink = (key) => h("a", { href: keysHref({ key: show(key) }) }, brief(key));
-
-/** A controller that also aborts with its page. */
-export function within(signal) {
-  const controller = new AbortController();
-  if (signal.aborted) controller.abort();
-  signal.addEventListener("abort", () => controller.abort(), { signal: controller.signal });
-  return controller;
-}

@@ -1,72 +1,38 @@
-// Watches. A browser opens six connections to a host, so all ranges share one, and a hidden tab holds none.
-// A broken watch keeps trying, and resumes after the last change that it saw. If that revision is compacted, the tree
-// and the key are read again, and the live watch says that changes may be missing.
-import { LOGIN_NEEDED, own, sleep, stream } from "./api.js";
-import { bad, update } from "./dom.js";
-import { within } from "./routes.js";
+// Reads past changes with a watch that ends as soon as it has caught up.
+import { stream } from "./api.js";
 
-const RETRY_MILLIS = 1000;
-const REFUSED_RETRY_MILLIS_MAX = 30000;
-
-function visibilityChange(signal) {
-  return new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true, signal }));
-}
-
-/** Reads one stream. Returns if it has to be opened again at a later revision; else throws why it has ended. */
-async function readEvents(requests, signal, { onEvent, onGap }, onLive) {
-  const messages = requests.map((request) => ({ create_request: request }));
-  let created = 0;
-  for await (const result of stream("watch", messages, signal)) {
-    const oldest = Number(result.compact_revision || 0);
-    if (oldest) {
-      await onGap(oldest);
-      for (const request of requests) if (request.start_revision < oldest) request.start_revision = oldest;
-      return;
-    }
-    if (result.canceled) {
-      const reason = (result.cancel_reason || "the watch was canceled").replace(/^rpc error: .*? desc = /, "");
-      throw Object.assign(new Error(reason), { canceled: true });
-    }
-    // The member numbers a stream's watches in the order of their creation.
-    const request = requests[Number(result.watch_id || 0)];
-    if (result.created) {
-      request.start_revision = request.start_revision || Number(result.header.revision) + 1;
-      if (++created === requests.length) onLive();
-    }
-    for (const event of result.events || []) {
-      request.start_revision = Number(event.kv.mod_revision) + 1;
-      onEvent(event);
-    }
+/** Gives the revision that the watch has reached, or the one before which the changes are `compacted`. */
+async function catchUp(requests, from, onEvent) {
+  const creations = requests.map((request) => ({ create_request: { ...request, start_revision: from } }));
+  // The member answers a progress request when it has sent all earlier events.
+  for await (const result of stream("watch", [...creations, { progress_request: {} }])) {
+    if (Number(result.compact_revision)) return { compacted: Number(result.compact_revision) };
+    if (result.canceled) throw cancellation(result.cancel_reason || "the watch was canceled");
+    if (result.events) result.events.forEach(onEvent);
+    else if (!result.created) return { revision: Number(result.header.revision) };
   }
-  throw new Error("the member has closed the connection");
+  throw new Error("The member has closed the connection.");
 }
+
+/** The reason is a gRPC error as Go prints it. */
+function cancellation(reason) {
+  const [, code, message = reason] = /^rpc error: code = (\w+) desc = (.*)$/.exec(reason) || [];
+  return Object.assign(new Error(message), code === "PermissionDenied" && { status: 403 });
+}
+
+/** The current revision. Fails unless the user may watch the ranges. */
+export const watchableRevision = async (requests) => (await catchUp(requests, 0, () => {})).revision;
 
 /**
- * Watches until the signal aborts. Whatever else ends it is shown in `notice`, and it resumes behind the last event.
- * The listener has `onEvent(event)`; `onGap(revision)`, if changes before that revision were compacted unseen; and
- * `onLive(isLive)`.
+ * Passes on events after the revision `seen`, at least up to `latest`, which the member must have reached. Gives the
+ * `revision` that is seen now. Changes before the revision `compacted` may be missing.
  */
-export async function watch(requests, signal, notice, { onEvent, onGap = () => {}, onLive = () => {} }) {
-  let refusals = 0;
-  const live = () => {
-    refusals = 0;
-    update(notice);
-    onLive(true);
-  };
-  while (!signal.aborted) {
-    if (document.hidden) await visibilityChange(signal);
-    const attempt = within(signal);
-    visibilityChange(attempt.signal).then(() => attempt.abort());
-    const error = await readEvents(requests, attempt.signal, { onEvent, onGap }, live).catch((thrown) => thrown);
-    const failed = error && !attempt.signal.aborted;
-    attempt.abort();
-    if (!failed) continue;
-    const reason = error instanceof TypeError ? "the connection was lost" : error.message.replace(/\.$/, "");
-    update(notice, bad(`Live updates have stopped: ${reason}. Trying again…`));
-    onLive(false);
-    // Any other call asks for the password.
-    if (LOGIN_NEEDED.test(error.message)) await own("session").catch(() => {});
-    const factor = error.canceled || error.status === 403 ? 2 ** refusals++ : 1;
-    await sleep(Math.min(REFUSED_RETRY_MILLIS_MAX, factor * RETRY_MILLIS));
+export async function readChanges(requests, seen, latest, onEvent) {
+  let compacted = 0;
+  for (let from = seen + 1; from <= latest; from = Math.max(from + 1, compacted)) {
+    const end = await catchUp(requests, from, onEvent);
+    if (!end.compacted) return { revision: end.revision, compacted };
+    compacted = end.compacted;
   }
+  return { revision: Math.max(seen, latest), compacted };
 }

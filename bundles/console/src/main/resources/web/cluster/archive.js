@@ -8,7 +8,7 @@ function describeLag(seconds) {
   return `The archive is ${seconds < 1 ? "less than 1 s" : duration(seconds)} behind.`;
 }
 
-export function archivePanel(members) {
+export function archiveCard(members) {
   const serving = members.filter((member) => "archiveLastRead" in member);
   const [latest] = serving.sort((a, b) => b.archiveLastRead - a.archiveLastRead);
   if (!latest) return null;

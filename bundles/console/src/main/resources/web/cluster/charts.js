@@ -1,8 +1,11 @@
 // Charts of the history that the member keeps.
-import { card, fill, h, size } from "../dom.js";
+import { own } from "../api.js";
+import { card, h, kept, size } from "../dom.js";
+import { panel } from "../panel.js";
 import uPlot from "../uplot/uPlot.esm.js";
 
 const HEIGHT = 140;
+const POLL_MILLIS = 2000;
 
 /** How a chart writes its values, and the settings of its vertical axis. */
 const NUMBERS = { format: (value) => value.toLocaleString("en", { maximumFractionDigits: 1 }), axis: { size: 46 } };
@@ -77,12 +80,13 @@ function chart([title, unit, series], signal) {
   return { element: card(title, area), draw: (points) => plot.setData(columns(points)) };
 }
 
-/** Returns a function that draws the history's points. */
-export function charts(element, signal) {
+export function chartsPanel(signal) {
   const all = CHARTS.map((each) => chart(each, signal));
-  fill(
-    element,
-    all.map((each) => each.element),
-  );
-  return (points) => signal.aborted || all.forEach((each) => each.draw(points));
+  const cards = all.map((each) => each.element);
+  const element = kept("charts", h("div", { class: "charts" }, cards));
+  const render = (points) => {
+    if (!signal.aborted) all.forEach((each) => each.draw(points));
+    return element;
+  };
+  return panel(() => own("history"), render, { every: POLL_MILLIS });
 }

@@ -1,6 +1,7 @@
 // What each member runs, with the differences marked. Only root may read it.
-import { authorized, sleep } from "../api.js";
-import { card, h, muted, plural, table, update } from "../dom.js";
+import { authorized } from "../api.js";
+import { card, h, muted, plural, table } from "../dom.js";
+import { panel } from "../panel.js";
 
 // Each request is a line in the audit log.
 const POLL_MILLIS = 15000;
@@ -32,24 +33,20 @@ function comparison({ members, rows }) {
   ];
 }
 
-/** Keeps the comparison in an element. Returns a function that gives its latest problems. */
-export function followComparison(element, signal) {
-  let found = [];
-  const show = (content) => update(element, card("What the members run", content));
-  const poll = async () => {
-    show(muted("Asking the members…"));
-    while (!signal.aborted) {
-      try {
-        const status = await (await authorized("../quoin/cluster")).json();
-        found = status.members.flatMap(({ name, problems }) => problems.map((text) => [`${name}:`, `${text}.`]));
-        show(comparison(status));
-      } catch (error) {
-        found = [];
-        show(muted(`Unknown: ${error.message}`));
-      }
-      await sleep(POLL_MILLIS);
+/** The card, and a function that gives the problems which all members but one have last reported. */
+export function comparisonCard() {
+  let reports = [];
+  const read = async () => {
+    try {
+      const status = await (await authorized("../quoin/cluster")).json();
+      reports = status.members;
+      return status;
+    } catch (error) {
+      reports = [];
+      throw error;
     }
   };
-  poll();
-  return () => found;
+  const element = card("What the members run", panel(read, comparison, { id: "comparison", every: POLL_MILLIS }));
+  const problemsOf = ({ name, problems }) => problems.map((text) => [`${name}:`, `${text}.`]);
+  return { element, problems: (except) => reports.filter(({ id }) => id !== except).flatMap(problemsOf) };
 }

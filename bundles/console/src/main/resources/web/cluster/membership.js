@@ -1,9 +1,10 @@
 // Moving the leader, and adding, promoting and removing members.
 // Before a change of members, the page explains the effect on the quorum, and asks for confirmation. A member is added
-// as a learner by default, and the page shows the flags to start it with.
+// as a learner by default.
 import { own, v3 } from "../api.js";
 import { hexId } from "../bytes.js";
 import { action, ask, bad, DANGER, field, form, good, h, input, plural, select } from "../dom.js";
+import { checkName, remember } from "./joining.js";
 import { nameOf } from "./members.js";
 
 const votersOf = (members) => members.filter((member) => !member.learner);
@@ -57,22 +58,20 @@ async function removeMember(leaving, members) {
   return good(`${nameOf(leaving)} is removed.`);
 }
 
-async function addMember(name, url, learner, members) {
+function checkUrl(label, url) {
+  if (!/^https?:\/\/[^\s/,]+:\d+$/.test(url))
+    throw new Error(`Write the ${label} as http://HOST:PORT or https://HOST:PORT.`);
+}
+
+async function addMember({ name, url, clientUrl, learner }, members) {
+  checkUrl("peer URL", url);
+  if (clientUrl) checkUrl("client URL", clientUrl);
+  checkName(name, members);
   const consequence = `This adds ${name} at ${url} as a ${learner ? "learner, which has no vote" : "voter"}.`;
   if (!(await ask("Add member", consequence, quorumChange(members, [...members, { learner, down: true }])))) return;
   const added = await v3("cluster/member/add", { peerURLs: [url], isLearner: learner });
-  const entries = (member) =>
-    member.peerURLs.map((each) => `${member.ID === added.member.ID ? name : member.name || hexId(member.ID)}=${each}`);
-  const flags = [
-    `--name=${name}`,
-    `--initial-cluster=${added.members.flatMap(entries).join(",")}`,
-    `--initial-advertise-peer-urls=${url}`,
-    "--initial-cluster-state=existing",
-  ];
-  return [
-    good(`${name} is added. Start it with an empty data directory and these flags:`),
-    h("pre", {}, flags.join(" \\\n")),
-  ];
+  remember(hexId(added.member.ID), { name, clientUrl }, members);
+  return good(`${name} is added.`);
 }
 
 /** The buttons of one member. `latest()` gives the members as they are when a button is chosen. */
@@ -103,8 +102,14 @@ export function addMemberForm(latest, outcome) {
     title: "No spaces, commas or equals signs",
   });
   const url = input("peer-url", { required: true, placeholder: "https://host:2380" });
+  const clientUrl = input("client-url", { placeholder: "port 2379 of that host" });
   const kind = select("member-kind", ["learner", "voter"]);
-  const add = () => addMember(name.value, url.value.trim(), kind.value === "learner", latest());
-  const controls = form("Add", outcome, add, field("Name", name), field("Peer URL", url), field("As", kind));
+  const add = () =>
+    addMember(
+      { name: name.value, url: url.value.trim(), clientUrl: clientUrl.value.trim(), learner: kind.value === "learner" },
+      latest(),
+    );
+  const fields = [field("Name", name), field("Peer URL", url), field("Client URL", clientUrl), field("As", kind)];
+  const controls = form("Add", outcome, add, fields);
   return h("details", {}, h("summary", {}, "Add a member"), controls);
 }

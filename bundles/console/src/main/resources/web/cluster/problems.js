@@ -8,10 +8,8 @@ const LAG_WARNING = 1000;
 const QUOTA_WARNING = 0.8;
 const RESTORE = "Replace the affected member as recovery.md describes.";
 
-const ALARMS = {
-  NOSPACE: "Writes are refused. On the Space page, compact, defragment each member, then disarm the alarm.",
-  CORRUPT: `The members' data differs. ${RESTORE}`,
-};
+/** The problems that are not about the member which lists them, by their code. */
+const SUBJECTS = { alarm: "Alarm:", peer_unreachable: "Peer URL:", quorum: "Quorum:", membership: "Members:" };
 
 const GAUGES = [
   ["quoin_server_fenced", "This member is fenced because its data is corrupt.", RESTORE],
@@ -25,7 +23,17 @@ const GAUGES = [
   ["quoin_filter_problems", "A request filter of this member is missing or hangs.", "quoin status names it."],
 ];
 
-export function problems(members, status, samples) {
+const ALARM = /memberID:\s*(\d+)\s+alarm:\s*(\w+)/;
+
+/** The active alarms, which a status has among its errors. */
+export const alarmsOf = (status) =>
+  status.errors
+    .map((error) => ALARM.exec(error))
+    .filter(Boolean)
+    .map(([, id, alarm]) => ({ alarm, member: hexId(id) }));
+
+/** `listed` are the problems that this member knows of. The others follow from the members' figures. */
+export function problems(members, status, samples, listed) {
   const found = [];
   if (!status.leader) {
     found.push([
@@ -33,19 +41,12 @@ export function problems(members, status, samples) {
       "Writes fail until a majority of members runs and is connected. Start the missing members.",
     ]);
   }
-  for (const error of status.errors.filter((text) => !text.includes("no leader"))) {
-    const [, id, alarm] = /memberID:\s*(\d+)\s+alarm:\s*(\w+)/.exec(error) || [];
-    const member = members.find((each) => each.id === hexId(id));
-    found.push(
-      alarm
-        ? [`Alarm ${alarm} on ${member ? nameOf(member) : hexId(id)}.`, ALARMS[alarm]]
-        : [error, "See this member's log."],
-    );
-  }
+  found.push(...listed.map(({ code, text }) => [SUBJECTS[code] || "This member:", `${text}.`]));
   found.push(...GAUGES.filter(([name]) => total(samples, name) > 0).map((gauge) => gauge.slice(1)));
   for (const member of members) {
     const name = nameOf(member);
-    if (!member.name) found.push([`The member ${name} has not started.`, "Start it, or remove it."]);
+    if (!member.name)
+      found.push([`The member ${name} has not started.`, "Start it with the command below, or remove it."]);
     else if (member.down)
       found.push([`${name} is unreachable.`, "Start it, or check the network. If it is lost for good, replace it."]);
     if (member.lag > LAG_WARNING)

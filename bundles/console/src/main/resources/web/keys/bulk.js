@@ -1,7 +1,8 @@
 // Deletes, exports and imports a prefix. The file has the form of `etcdctl get --prefix -w json`.
-// A deletion shows the count first, and is refused if keys were added meanwhile. An export has the keys that the user
-// may read, at one revision. An import first checks the whole file, in which every key must begin with the searched
-// prefix. It then writes 50 keys in each transaction, and says how far it got if it fails.
+// A deletion shows the count first, and stops at keys that were added meanwhile. An export has the keys that the user
+// may read, at one revision. An import first checks the whole file, in which every key must begin with the prefix. It
+// then writes 50 keys in each transaction, and says how far it got if it fails. It leaves out keys that had a lease:
+// such a key stands for a process that was alive, and would stay for ever.
 import { v3 } from "../api.js";
 import { brief, decode, prefixEnd, range } from "../bytes.js";
 import { ask, bad, count, field, fill, good, h, muted, plural, progress, select, size } from "../dom.js";
@@ -24,18 +25,42 @@ function sample(kvs, all) {
   return h("pre", {}, names.join("\n"), all > names.length && `\n… and ${count(all - names.length)} more`);
 }
 
-export async function deletePrefix(prefix) {
-  const keys = range(prefix, prefixEnd(prefix));
-  const found = await v3("kv/range", { ...keys, keys_only: true, limit: SAMPLE_KEYS });
+/** Yields the ranges in which a prefix is deleted: one if it has few keys, so that all go or none. */
+async function* deletionRanges(prefix, keys) {
+  let from = prefix;
+  if (keys > KEYS_MAX) {
+    for await (const { kvs, more } of rangePages(prefix, { keys_only: true })) {
+      if (!more) break;
+      const to = `${decode(kvs[kvs.length - 1].key)}\0`;
+      yield range(from, to);
+      from = to;
+    }
+  }
+  yield range(from, prefixEnd(prefix));
+}
+
+export async function deletePrefix(prefix, outcome) {
+  const found = await v3("kv/range", { ...range(prefix, prefixEnd(prefix)), keys_only: true, limit: SAMPLE_KEYS });
   const all = Number(found.count || 0);
   if (!all) return muted("No keys with this prefix.");
-  if (all > KEYS_MAX) throw tooLarge(`${count(all)} keys are not deleted`, "Use etcdctl del --prefix.");
   const consequence = `This removes every key that begins with ${brief(prefix)}.`;
-  if (!(await ask(`Delete ${plural(all, "key")}`, consequence, sample(found.kvs, all)))) return;
-  const compare = [{ ...keys, target: "CREATE", result: "LESS", create_revision: Number(found.header.revision) + 1 }];
-  const { succeeded, responses } = await v3("kv/txn", { compare, success: [{ request_delete_range: keys }] });
-  if (!succeeded) throw new Error("Not applied: keys have been added since they were counted. Try again.");
-  return good(`Deleted ${plural(responses[0].response_delete_range.deleted, "key")}.`);
+  const caution =
+    all > KEYS_MAX && "The keys are deleted in several transactions. If one fails, the earlier ones stay.";
+  if (!(await ask(`Delete ${plural(all, "key")}`, consequence, sample(found.kvs, all), caution))) return;
+  const counted = { target: "CREATE", result: "LESS", create_revision: Number(found.header.revision) + 1 };
+  let deleted = 0;
+  try {
+    for await (const keys of deletionRanges(prefix, all)) {
+      fill(outcome, progress(`Deleted ${count(deleted)} of ${count(all)} keys`, deleted, all));
+      const txn = { compare: [{ ...keys, ...counted }], success: [{ request_delete_range: keys }] };
+      const { succeeded, responses } = await v3("kv/txn", txn);
+      if (!succeeded) throw new Error("keys have been added since they were counted. Try again.");
+      deleted += Number(responses[0].response_delete_range.deleted || 0);
+    }
+  } catch (error) {
+    return bad(`The deletion stopped after ${count(deleted)} of ${plural(all, "key")}: ${error.message}`);
+  }
+  return good(`Deleted ${plural(deleted, "key")}.`);
 }
 
 export async function exportPrefix(prefix, signal) {
@@ -45,8 +70,8 @@ export async function exportPrefix(prefix, signal) {
   let bytes = 100;
   for await (const page of rangePages(prefix, { revision }, signal)) {
     const all = lines.length + Number(page.count || 0);
-    for (const { key, value = "" } of page.kvs) {
-      lines.push(JSON.stringify({ key, value }));
+    for (const { key, value = "", lease } of page.kvs) {
+      lines.push(JSON.stringify({ key, value, lease }));
       bytes += lines[lines.length - 1].length + 2;
     }
     if (all > KEYS_MAX || bytes > FILE_BYTES_MAX) throw tooLarge("Not exported", "Choose a longer prefix.");
@@ -72,14 +97,14 @@ function parseFile(text, prefix) {
   const isBase64 = (part) => typeof part === "string" && part.length % 4 === 0 && BASE64.test(part);
   const seen = new Set();
   return kvs.map((kv, i) => {
-    const { key, value = "" } = kv || {};
+    const { key, value = "", lease = 0 } = kv || {};
     if (!key || !isBase64(key) || !isBase64(value)) throw refusal(`entry ${i + 1} needs a key and a value in base64`);
     const name = decode(key);
     if (!name.startsWith(prefix)) throw refusal(`${brief(name)} is outside the prefix ${brief(prefix)}`);
     if (!mayWrite(name)) throw refusal(`you may not write ${brief(name)}`);
     if (seen.has(name)) throw refusal(`${brief(name)} is in the file twice`);
     seen.add(name);
-    return { key, value };
+    return { key, value, leased: Number(lease) !== 0 };
   });
 }
 
@@ -97,23 +122,33 @@ function* batches(kvs) {
   yield batch;
 }
 
-/** Returns the number of keys that were written. */
+/** Returns the number of keys that were written. A key that is overwritten keeps its lease. */
 async function writeBatch(batch, overwrite) {
-  const isNew = ({ key }) => [{ key, target: "CREATE", result: "EQUAL", create_revision: 0 }];
-  const put = (kv) => ({ request_txn: { compare: overwrite ? [] : isNew(kv), success: [{ request_put: kv }] } });
+  const put = ({ key, value }) => ({
+    request_txn: {
+      compare: [{ key, target: "CREATE", result: "EQUAL", create_revision: 0 }],
+      success: [{ request_put: { key, value } }],
+      failure: overwrite ? [{ request_put: { key, value, ignore_lease: true } }] : [],
+    },
+  });
   const { responses } = await v3("kv/txn", { success: batch.map(put) });
-  return responses.filter((response) => response.response_txn.succeeded).length;
+  return responses.filter((response) => overwrite || response.response_txn.succeeded).length;
 }
 
 export async function importFile(file, prefix, outcome) {
   if (file.size > FILE_BYTES_MAX) throw tooLarge("Nothing is imported", "Split the file.");
-  const kvs = parseFile(await file.text(), prefix);
-  const existing = select("existing", ["keep them", "overwrite them, and detach their leases"]);
+  const entries = parseFile(await file.text(), prefix);
+  const kvs = entries.filter((entry) => !entry.leased);
+  const leased = entries.length - kvs.length;
+  const omission = leased > 0 && ` Left out: ${plural(leased, "key")} with a lease, such as that of a lock.`;
+  if (!kvs.length) return muted("Nothing is imported.", omission);
+  const existing = select("existing", ["keep them", "overwrite their values"]);
   const caution = "The keys are written in several transactions. If one fails, the earlier ones stay.";
   if (
     !(await ask(
       `Import ${plural(kvs.length, "key")}`,
       sample(kvs, kvs.length),
+      omission,
       field("Keys that exist", existing),
       caution,
     ))
@@ -129,5 +164,5 @@ export async function importFile(file, prefix, outcome) {
     }
     done += batch.length;
   }
-  return good(`Imported ${plural(written, "key")}, and kept ${count(done - written)} that existed.`);
+  return good(`Imported ${plural(written, "key")}, and kept ${count(done - written)} that existed.`, omission);
 }

@@ -1,63 +1,72 @@
 // The live watch of a prefix.
-import { decode, parseKey, range, show } from "../bytes.js";
+import { decode, parseKey, preview, range } from "../bytes.js";
 import { bad, button, card, field, fill, form, h, input, muted, table } from "../dom.js";
+import { news } from "../heartbeat.js";
+import { panel } from "../panel.js";
 import { readableRanges } from "../permissions.js";
-import { changedHref, go, keyLink, within } from "../routes.js";
-import { watch } from "../watch.js";
+import { changedHref, go, keyLink } from "../routes.js";
+import { readChanges, watchableRevision } from "../watch.js";
 import { looksSecret } from "./viewer.js";
 
 const EVENTS_MAX = 200;
 const PREVIEW_BYTES = 120;
+// A window that was hidden, or cannot keep up, skips older changes.
+const REVISIONS_BEHIND_MAX = 10000;
 
-function eventRow({ type, kv }) {
+function describe({ type = "PUT", kv }) {
   const [key, value] = [decode(kv.key), decode(kv.value)];
-  const preview = show(value.slice(0, PREVIEW_BYTES)) + (value.length > PREVIEW_BYTES ? "…" : "");
-  return [kv.mod_revision, type || "PUT", keyLink(key), value && looksSecret(key, value) ? "(hidden)" : preview];
+  const text = value && looksSecret(key, value) ? "(hidden)" : preview(value, PREVIEW_BYTES);
+  return { revision: Number(kv.mod_revision), type, key, text };
 }
 
-/** Elements that show the changes below a prefix until the signal aborts. */
-function followChanges(prefix, signal) {
-  const [state, notice, gap] = [h("div", {}, muted("Connecting…")), h("div"), h("div")];
-  const list = h("div", { id: "events", class: "tree" });
-  const rows = [];
-  let timer = null;
-  const draw = () => {
-    timer = null;
-    fill(list, table(["Revision", "Event", "Key", "Value"], rows, "No changes yet."));
+const latestOf = (events) => events.sort((a, b) => b.revision - a.revision).slice(0, EVENTS_MAX);
+
+/** Returns a function that gives the latest changes below a prefix since its first call. */
+function changesBelow(prefix) {
+  let [seen, events, gap] = [null, [], 0];
+  return async () => {
+    const requests = readableRanges(prefix).map(([from, to]) => range(from, to));
+    const latest = news.revision;
+    if (seen === null || latest <= seen) {
+      const revision = await watchableRevision(requests);
+      if (seen === null) seen = revision;
+      return { events, gap };
+    }
+    const after = Math.max(seen, latest - REVISIONS_BEHIND_MAX);
+    let added = [];
+    const { revision, compacted } = await readChanges(requests, after, latest, (event) => {
+      if (added.push(describe(event)) > 2 * EVENTS_MAX) added = latestOf(added);
+    });
+    gap = compacted || (after > seen ? after + 1 : gap);
+    [seen, events] = [revision, latestOf([...added, ...events])];
+    return { events, gap };
   };
-  const onEvent = (event) => {
-    rows.unshift(eventRow(event));
-    rows.splice(EVENTS_MAX);
-    timer = timer || setTimeout(draw, 200);
-  };
-  const onGap = (revision) =>
-    fill(gap, bad(`Changes before revision ${revision} may be missing: they were compacted while the watch paused.`));
-  const onLive = (isLive) => fill(state, isLive && muted(`Watching. The latest ${EVENTS_MAX} changes are shown.`));
-  draw();
-  const requests = readableRanges(prefix).map(([from, to]) => range(from, to));
-  watch(requests, signal, notice, { onEvent, onGap, onLive });
-  return { status: [state, notice], changes: [gap, list] };
+}
+
+function changeTable({ events, gap }) {
+  const rows = events.map(({ revision, type, key, text }) => [revision, type, keyLink(key), text]);
+  return [
+    muted(`Watching. The latest ${EVENTS_MAX} changes are shown.`),
+    gap > 0 &&
+      bad(`Changes before revision ${gap} may be missing: they were compacted or skipped while the watch paused.`),
+    h("div", { id: "events", class: "tree" }, table(["Revision", "Event", "Key", "Value"], rows, "No changes yet.")),
+  ];
 }
 
 /** Its view is `watch=yes&under=PREFIX`. The changes stay on the page when the watch is stopped. */
-export function eventsPanel(signal) {
-  const prefix = input("watch");
-  const [status, changes] = [h("div"), h("div")];
-  let [running, watched] = [within(signal), undefined];
+export function eventsCard() {
+  const [prefix, changes] = [input("watch"), h("div")];
+  let watched;
   const showView = (view) => {
     const wanted = view.watch ? view.under || "" : null;
     if (wanted === watched) return;
     watched = wanted;
-    running.abort();
-    if (wanted === null) return fill(status, muted("Not watching."));
+    if (wanted === null) return fill(changes, muted("Not watching."), changes.querySelector("#events"));
     prefix.value = wanted;
-    running = within(signal);
-    const shown = followChanges(parseKey(wanted), running.signal);
-    fill(status, shown.status);
-    fill(changes, shown.changes);
+    fill(changes, panel(changesBelow(parseKey(wanted)), changeTable));
   };
   const start = () => void go(changedHref({ watch: "yes", under: prefix.value }));
   const controls = form("Watch", h("div"), start, field("Prefix", prefix));
   controls.append(button("Stop", () => go(changedHref({ watch: "", under: "" }))));
-  return { element: card("Live watch", controls, status, changes), showView };
+  return { element: card("Live watch", controls, changes), showView };
 }

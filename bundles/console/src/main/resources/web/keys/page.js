@@ -2,96 +2,85 @@
 import { parseKey, prefixEnd, show } from "../bytes.js";
 import {
   action,
+  announceAction,
   button,
   card,
   DANGER,
   failure,
   field,
   fill,
-  folder,
   form,
   h,
   input,
-  load,
   muted,
   row,
+  update,
 } from "../dom.js";
 import { mayWrite, mayWriteSomewhere } from "../permissions.js";
-import { currentView, go, keysHref, within } from "../routes.js";
+import { go, keysHref, subject } from "../routes.js";
 import { deletePrefix, exportPrefix, importFile } from "./bulk.js";
-import { openKey } from "./detail.js";
+import { keyDetail } from "./detail.js";
 import { newKeyForm } from "./editor.js";
-import { eventsPanel } from "./events.js";
+import { eventsCard } from "./events.js";
 import { keyTree } from "./tree.js";
 import { v2Key, v2Tree } from "./v2.js";
 
-function prefixControls(prefix, signal) {
-  const outcome = h("div", { id: "outcome" });
-  const onchange = () => {
+/** The buttons that act on the prefix in the search box, and a function that draws them again when that has changed. */
+function prefixControls(search, signal) {
+  const [buttons, outcome] = [row(), h("div", { id: "outcome" })];
+  const prefix = () => parseKey(search.value);
+  const onchange = async () => {
     const [file] = chooser.files;
     chooser.value = "";
-    if (file)
-      importFile(file, prefix, outcome)
-        .catch(failure)
-        .then((result) => fill(outcome, result));
+    if (file) fill(outcome, await importFile(file, prefix(), outcome).catch(failure));
+    announceAction();
   };
   const chooser = input("import", { type: "file", accept: ".json", hidden: true, onchange });
-  return [
-    row(
-      mayWriteSomewhere() && button("New key", () => go(keysHref({ prefix: show(prefix), new: "yes" }))),
-      action("Export", outcome, () => exportPrefix(prefix, signal)),
-      mayWriteSomewhere() && [button("Import", () => chooser.click()), chooser],
-      prefix &&
-        mayWrite(prefix, prefixEnd(prefix)) &&
-        action("Delete prefix", outcome, () => deletePrefix(prefix), DANGER),
-    ),
-    outcome,
-  ];
+  const draw = () =>
+    update(
+      buttons,
+      mayWriteSomewhere() && button("New key", () => go(keysHref({ prefix: search.value, new: "yes" }))),
+      action("Export", outcome, () => exportPrefix(prefix(), signal)),
+      mayWriteSomewhere() && button("Import", () => chooser.click()),
+      prefix() &&
+        mayWrite(prefix(), prefixEnd(prefix())) &&
+        action("Delete prefix", outcome, () => deletePrefix(prefix(), outcome), DANGER),
+    );
+  search.oninput = draw;
+  return { elements: [buttons, chooser, outcome], draw };
 }
 
 export function keysPage(main, signal) {
   const search = input("prefix");
-  const [controls, names] = [h("div"), h("div", { id: "tree", class: "tree" })];
+  const names = h("div", { id: "tree", class: "tree" });
   const detail = h("section", { id: "detail", tabindex: -1 });
-  let [prefix, markKey, listing, following] = [null, null, within(signal), within(signal)];
-  let opened = null;
-  const events = eventsPanel(signal);
-  const visit = (view) => {
-    opened = null;
-    if (!go(keysHref({ prefix: show(prefix), ...view }))) showView(currentView().parameters);
-  };
-  const detailOf = (view, closed) => {
-    if (view.key) return openKey(parseKey(view.key), view.history, closed);
-    if (view.v2) return v2Key(view.v2);
-    return view.new ? newKeyForm(prefix, (key) => visit({ key: show(key) })) : muted("Choose a key.");
+  const [controls, events] = [prefixControls(search, signal), eventsCard()];
+  let [prefix, markKey, opened] = [null, null, {}];
+  const visit = (view) => void go(keysHref({ prefix: show(prefix), ...view }));
+  const detailOf = (view) => {
+    if (view.key) return keyDetail(parseKey(view.key));
+    if (view.v2) return { elements: v2Key(view.v2) };
+    return { elements: view.new ? newKeyForm(prefix, (key) => visit({ key: show(key) })) : muted("Choose a key.") };
   };
   const showView = (view) => {
     if (parseKey(view.prefix || "") !== prefix) {
       prefix = parseKey(view.prefix || "");
       search.value = show(prefix);
-      listing.abort();
-      listing = within(signal);
-      markKey = keyTree(names, prefix, listing.signal);
-      fill(controls, prefixControls(prefix, signal));
+      markKey = keyTree(names, prefix);
+      controls.draw();
     }
     markKey(parseKey(view.key || ""));
     events.showView(view);
-    // Starting or stopping the watch loses no edit.
-    const wanted = JSON.stringify([prefix, view.key, view.history, view.v2, view.new]);
-    if (wanted === opened) return;
-    opened = wanted;
-    following.abort();
-    const mine = (following = within(signal));
-    load(detail, () => detailOf(view, mine.signal));
-    if (view.key || view.v2 || view.new) detail.focus();
+    if (opened.subject !== subject()) {
+      opened = { subject: subject(), ...detailOf(view) };
+      fill(detail, opened.elements);
+      if (view.key || view.v2 || view.new) detail.focus();
+    }
+    if (opened.showHistory) opened.showHistory(Boolean(view.history));
   };
   const finder = form("Search", h("div"), () => visit({ prefix: search.value }), field("Prefix or key", search));
   finder.append(button("Open key", () => (search.value ? visit({ key: search.value }) : search.focus())));
-  const v2 = h(
-    "div",
-    { class: "tree" },
-    folder("v2 tree", () => v2Tree("/", (path) => visit({ v2: path }))),
-  );
-  fill(main, h("div", { class: "split" }, card("Keys", finder, controls, names, h("hr"), v2), detail), events.element);
+  const v2 = v2Tree((path) => visit({ v2: path }));
+  fill(main, h("div", { class: "split" }, card("Keys", finder, controls.elements, names, v2), detail), events.element);
   return showView;
 }

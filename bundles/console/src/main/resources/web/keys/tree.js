@@ -1,14 +1,11 @@
-// The tree of keys. It remembers its open folders for the tab, and follows creations and deletions.
-import { sleep } from "../api.js";
-import { brief, decode, range, show } from "../bytes.js";
-import { button, count, failure, fill, h, muted } from "../dom.js";
-import { readableRanges } from "../permissions.js";
+// The tree of keys. It remembers its open folders for the tab.
+import { brief, show } from "../bytes.js";
+import { action, count, fill, h, kept, muted } from "../dom.js";
+import { panel } from "../panel.js";
 import { keysHref } from "../routes.js";
-import { watch } from "../watch.js";
 import { listLevel } from "./listing.js";
 
 const OPEN_FOLDERS_MAX = 100;
-const REFRESH_MILLIS = 500;
 const openFolders = new Set(JSON.parse(sessionStorage.getItem("folders") || "[]"));
 
 function remember(name, isOpen) {
@@ -21,31 +18,25 @@ function remember(name, isOpen) {
 /** The names directly below a prefix. Reading it again keeps the elements of those that are still there. */
 class Level {
   constructor(prefix, tree) {
-    Object.assign(this, { prefix, tree, pages: 1, stale: false, entries: new Map(), list: h("ul"), note: h("div") });
-    this.element = h("div", {}, this.list, this.note);
-    fill(this.note, muted("Loading…"));
-    this.read();
+    Object.assign(this, { prefix, tree, pages: 1, entries: new Map(), list: kept("names", h("ul")) });
+    this.element = panel(
+      () => this.read(),
+      (listing) => this.render(listing),
+    );
   }
 
   async read() {
-    const turn = (this.turn = {});
-    this.stale = false;
-    try {
-      const names = [];
-      let next = "";
-      for (let page = 0; page < this.pages && next !== undefined; page++) {
-        const listed = await listLevel(this.prefix, next);
-        names.push(...listed.names);
-        next = listed.next;
-      }
-      if (turn === this.turn) this.draw(names, next !== undefined);
-    } catch (error) {
-      this.stale = error.status !== 403;
-      fill(this.note, failure(error));
+    const names = [];
+    let next = "";
+    for (let page = 0; page < this.pages && next !== undefined; page++) {
+      const listed = await listLevel(this.prefix, next);
+      names.push(...listed.names);
+      next = listed.next;
     }
+    return { names, hasMore: next !== undefined };
   }
 
-  draw(names, hasMore) {
+  render({ names, hasMore }) {
     const entries = new Map(names.map((each) => [each.name, this.entries.get(each.name) || this.entry(each)]));
     this.entries.forEach((entry, name) => entries.has(name) || entry.item.remove());
     this.entries = entries;
@@ -56,13 +47,10 @@ class Level {
       if (item === position) position = position.nextSibling;
       else this.list.insertBefore(item, position);
     }
-    const more = () => {
-      this.pages++;
-      this.read();
-    };
-    const empty = this.prefix ? "No keys with this prefix." : "There are no keys yet.";
-    fill(this.note, hasMore ? button("Show more", more) : !names.length && muted(empty));
     this.mark();
+    const empty = this.prefix ? "No keys with this prefix." : "There are no keys yet.";
+    const more = hasMore && action("Show more", h("div"), () => void this.pages++);
+    return [this.list, more || (!names.length && muted(empty))];
   }
 
   entry({ name, keys }) {
@@ -100,34 +88,11 @@ class Level {
   }
 }
 
-/** Reads stale levels again, in at most a fifth of the time. */
-async function refresh(root, signal) {
-  while (!signal.aborted) {
-    const began = Date.now();
-    for (const level of root.levels()) if (level.stale && !signal.aborted) await level.read();
-    await sleep(Math.max(REFRESH_MILLIS, 4 * (Date.now() - began)));
-  }
-}
-
-function follow(root, notice, signal) {
-  const requests = readableRanges(root.prefix).map(([from, to]) => range(from, to));
-  const invalidate = (affects) => [...root.levels()].filter(affects).forEach((level) => (level.stale = true));
-  const onEvent = ({ type, kv }) => {
-    const key = decode(kv.key);
-    if (type === "DELETE" || kv.version === "1") invalidate((level) => key.startsWith(level.prefix));
-  };
-  // What changed before the watch began, or was compacted unseen, is found by reading again.
-  watch(requests, signal, notice, { onEvent, onLive: (isLive) => isLive && invalidate(() => true) });
-}
-
 /** Fills an element with the tree of a prefix. Returns a function that marks a key, and opens its folders. */
-export function keyTree(element, prefix, signal) {
+export function keyTree(element, prefix) {
   const tree = { prefix, selected: "" };
   const root = new Level(prefix, tree);
-  const notice = h("div");
-  fill(element, notice, root.element);
-  follow(root, notice, signal);
-  refresh(root, signal);
+  fill(element, root.element);
   return (key) => {
     if (key !== tree.selected) {
       for (let at = key.indexOf("/", 1); at > 0; at = key.indexOf("/", at + 1)) remember(key.slice(0, at + 1), true);

@@ -1,88 +1,118 @@
 // The v2 tree and its values.
-// It reads a directory whole, and edits or deletes existing keys. The v2 API has its own users, so the console acts as
-// v2's `guest`, or as the user that the client certificate names.
-import { send } from "../api.js";
-import { brief, fromText, show } from "../bytes.js";
-import { action, ask, button, DANGER, field, fill, folder, good, h, LINK, muted, paged, row } from "../dom.js";
+// It reads a directory whole, and edits or deletes existing keys. No v3 permission covers a v2 key, so the member lets
+// only root use this. The v2 API then sees its own `guest`, or the user that the client certificate names.
+import { own, session } from "../api.js";
+import { brief, fromText, show, toText } from "../bytes.js";
+import { action, ask, button, DANGER, fill, folder, good, h, kept, LINK, muted, row } from "../dom.js";
+import { mayDiscardEdit, valueField } from "../edits.js";
+import { firstPages, listPanel, panel } from "../panel.js";
+import { conflict, mayOverwrite } from "./editor.js";
 import { valueView } from "./viewer.js";
 
-const PAGE = 200;
-const COMPARE_FAILED = 101;
+// A change of the v2 tree does not show in the revision.
+const POLL = { every: 2000 };
+const [NOT_FOUND, COMPARE_FAILED] = [100, 101];
 
-const url = (key, query) => `../v2/keys${key.split("/").map(encodeURIComponent).join("/")}?${query}`;
-const read = async (key) => (await (await send(url(key, "sorted=true"))).json()).node;
+const codeOf = (error) => error.body && error.body.errorCode;
+const call = (key, query, method, body) =>
+  own(`v2/keys${key.split("/").map(encodeURIComponent).join("/")}?${query}`, method, body);
 
-/** Changes a node only if it is still as it was read. */
-async function unlessChanged(node, options) {
+/** Null if there is no such node. */
+async function read(key) {
   try {
-    return (await (await send(url(node.key, `prevIndex=${node.modifiedIndex}`), options)).json()).node;
+    return (await call(key, "sorted=true")).node;
   } catch (error) {
-    if (error.body && error.body.errorCode === COMPARE_FAILED)
-      throw new Error("Not applied: someone else has changed this key. Open it again.");
-    throw error;
+    if (codeOf(error) === NOT_FOUND) return null;
+    throw error.unserved ? new Error("The v2 API is off on this member.") : error;
   }
 }
 
-function detail(node, notice) {
-  const [all, work] = [h("div"), h("div", {}, notice)];
-  const name = show(fromText(node.key));
-  const edit = () => {
-    const area = h("textarea", { name: "value", spellcheck: "false" }, node.value);
-    const outcome = h("div");
-    const save = async () => {
-      // A write without a time to live would make the key permanent.
-      const ttl = node.ttl && (await read(node.key)).ttl;
-      const body = new URLSearchParams({ value: area.value, ...(ttl && { ttl }) });
-      all.replaceWith(detail(await unlessChanged(node, { method: "PUT", body }), good("Saved.")));
-    };
-    fill(
-      work,
-      field("New value", area),
-      outcome,
-      row(
-        action("Save", outcome, save),
-        button("Discard", () => fill(work)),
-      ),
-    );
-    area.focus();
-  };
-  const remove = async () => {
-    if (!(await ask("Delete key", `This removes ${name} from the v2 tree.`))) return;
-    await unlessChanged(node, { method: "DELETE" });
-    fill(all, h("h2", { class: "key" }, name), good("Deleted."));
-  };
-  fill(
-    all,
-    h("h2", { class: "key" }, name),
-    muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
-    valueView(node.key, fromText(node.value || "")),
-    row(button("Edit", edit), action("Delete", work, remove, DANGER)),
-    work,
-  );
-  return all;
-}
-
-/** What `render` makes of a node, or why there is no v2 API. */
-const withNode = (path, render) =>
-  read(path).then(render, (error) => {
-    if (!error.unserved || error.stopped) throw error;
-    return muted("The v2 API is off on this member.");
+/** Changes a node only if it is still as it was read. */
+const unlessChanged = (node, method, body) =>
+  call(node.key, `prevIndex=${node.modifiedIndex}`, method, body).catch((error) => {
+    throw [NOT_FOUND, COMPARE_FAILED].includes(codeOf(error)) ? conflict() : error;
   });
 
-export const v2Key = (path) => withNode(path, detail);
-export const v2Tree = (path, open) => withNode(path, (directory) => listing(directory, open));
-
-function listing(directory, open) {
-  const nodes = directory.nodes || [];
-  const item = (node) => {
-    const name = brief(fromText(node.key.split("/").pop()));
-    return node.dir ? folder(`${name}/`, () => v2Tree(node.key, open)) : button(name, () => open(node.key), LINK);
+/** `shown()` gives the node that is on the page. */
+function editor(shown, close) {
+  const edited = shown();
+  const [value, outcome] = [valueField("New value", fromText(edited.value || "")), h("div")];
+  const save = async () => {
+    const [node, text] = [shown(), toText(value.bytes())];
+    if (!node) throw new Error("Not applied: this key has been deleted, or has expired.");
+    if (text === null) throw new Error("Not saved: a v2 value must be UTF-8.");
+    if (node.modifiedIndex !== edited.modifiedIndex && !(await mayOverwrite(node.key, fromText(node.value || ""))))
+      return;
+    // A write without a time to live would make the key permanent.
+    const ttl = node.expiration && Math.max(1, ((await read(node.key)) || {}).ttl || 0);
+    await unlessChanged(node, "PUT", new URLSearchParams({ value: text, ...(ttl && { ttl }) }));
+    close(good("Saved."));
   };
-  return paged(
-    (start = 0) => ({
-      items: nodes.slice(start, start + PAGE).map(item),
-      next: start + PAGE < nodes.length ? start + PAGE : undefined,
-    }),
-    "No v2 keys.",
-  );
+  return [
+    value.element,
+    outcome,
+    row(
+      action("Save", outcome, save),
+      button("Discard", () => close()),
+    ),
+  ];
 }
+
+export function v2Key(path) {
+  const [name, outcome, work] = [show(fromText(path)), h("div"), h("div")];
+  let current = null;
+  const close = (result) => {
+    fill(work);
+    fill(outcome, result);
+  };
+  const edit = async () => {
+    if (!(await mayDiscardEdit(work))) return;
+    close();
+    fill(
+      work,
+      editor(() => current, close),
+    );
+    work.querySelector("textarea").focus();
+  };
+  const remove = async (node) => {
+    if (!(await ask("Delete key", `This removes ${name} from the v2 tree.`))) return;
+    await unlessChanged(node, "DELETE");
+    return good("Deleted.");
+  };
+  const render = (node) => {
+    current = node;
+    if (!node) return muted("This key does not exist.");
+    return [
+      muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
+      kept(node.modifiedIndex, h("div", {}, valueView(path, fromText(node.value || "")))),
+      row(
+        button("Edit", edit),
+        action("Delete", outcome, () => remove(node), DANGER),
+      ),
+    ];
+  };
+  return [h("h2", { class: "key" }, name), panel(() => read(path), render, POLL), outcome, work];
+}
+
+function directory(path, open) {
+  const list = async (pages) => {
+    const { nodes = [] } = (await read(path)) || {};
+    const items = nodes.map(({ key, dir }) => ({ name: dir ? `${key}/` : key, key, dir }));
+    return firstPages(items, pages);
+  };
+  const entry = ({ key, dir }) => {
+    const name = brief(fromText(key.split("/").pop()));
+    return dir ? folder(`${name}/`, () => directory(key, open)) : button(name, () => open(key), LINK);
+  };
+  return listPanel(list, entry, "No v2 keys.", POLL);
+}
+
+export const v2Tree = (open) =>
+  session.root && [
+    h("hr"),
+    h(
+      "div",
+      { class: "tree" },
+      folder("v2 tree", () => directory("/", open)),
+    ),
+  ];

@@ -1,9 +1,13 @@
 // Each prefix's use against its limit, where the member has the bundle `limits`.
 import { authorized, session } from "../api.js";
 import { brief, decode, fromText, show } from "../bytes.js";
-import { card, count, failure, h, names, progress, size, table } from "../dom.js";
+import { card, count, h, names, progress, size, table } from "../dom.js";
+import { panel } from "../panel.js";
 import { href } from "../routes.js";
 import { remedy } from "../stopped.js";
+
+// Each request is a line in the audit log.
+const POLL_MILLIS = 10000;
 
 function meter(used, max, format) {
   if (!max) return `${format(used)}, no limit`;
@@ -31,21 +35,27 @@ function userRow(limit, use) {
   ];
 }
 
-export async function limitsPanel() {
-  if (!session.root) return null;
+async function readLimits() {
   try {
-    const { prefixes = [], users = [], use = [], ...page } = await (await authorized("../quoin/limits")).json();
-    const userRows = users.map((limit) => userRow(limit, use));
-    if (page.default) userRows.push(["(default)", ...maxima(page.default), ""]);
-    const hint = "No prefix has a limit. Set one with quoin limit set --prefix P --keys N --bytes N.";
-    return card(
-      "Limits",
-      table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint),
-      userRows.length > 0 && table(["User", "Requests per second", "Watchers", "Use"], userRows),
-    );
+    return await (await authorized("../quoin/limits")).json();
   } catch (error) {
-    if (error.stopped)
-      return card("Limits", remedy(error.stopped, "The bundle limits is stopped, so this member enforces no limits."));
-    return error.unserved ? null : card("Limits", failure(error));
+    if (!error.unserved) throw error;
+    return { unserved: true, stopped: error.stopped };
   }
 }
+
+function limitsCard({ prefixes = [], users = [], use = [], unserved, stopped, ...page }) {
+  if (stopped)
+    return card("Limits", remedy(stopped, "The bundle limits is stopped, so this member enforces no limits."));
+  if (unserved) return null;
+  const userRows = users.map((limit) => userRow(limit, use));
+  if (page.default) userRows.push(["(default)", ...maxima(page.default), ""]);
+  const hint = "No prefix has a limit. Set one with quoin limit set --prefix P --keys N --bytes N.";
+  return card(
+    "Limits",
+    table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint),
+    userRows.length > 0 && table(["User", "Requests per second", "Watchers", "Use"], userRows),
+  );
+}
+
+export const limitsPanel = () => session.root && panel(readLimits, limitsCard, { id: "limits", every: POLL_MILLIS });

@@ -1,9 +1,15 @@
 // Compaction, defragmentation, snapshots and alarms.
-import { own, sleep, stream, v3 } from "../api.js";
+import { own, stream, v3 } from "../api.js";
 import { followOperation } from "../bundles.js";
 import { decode, hexId, toArray } from "../bytes.js";
-import { ask, fill, good, h, plural, progress, size } from "../dom.js";
+import { ask, bad, fill, good, h, muted, plural, progress, size } from "../dom.js";
+import { sleep } from "../http.js";
 import { metrics, total } from "../metrics.js";
+
+const OUT_OF_RANGE = 11;
+const RESOURCE_EXHAUSTED = 8;
+
+const hasCode = (error, code) => Boolean(error.body) && error.body.code === code;
 
 export async function compact(outcome) {
   const { revision } = (await v3("maintenance/status")).header;
@@ -27,7 +33,12 @@ export async function compact(outcome) {
   for (let done = false; !done; removed = (await counter()) - before) {
     const seconds = Math.round((Date.now() - began) / 1000);
     fill(outcome, progress(`Compacting to revision ${revision} for ${seconds} s${tally()}`));
-    done = await Promise.race([compaction, sleep(1000)]);
+    try {
+      done = await Promise.race([compaction, sleep(1000)]);
+    } catch (error) {
+      if (!hasCode(error, OUT_OF_RANGE)) throw error;
+      return muted(`There is nothing to compact: the history up to revision ${revision} has been removed already.`);
+    }
   }
   return good(`Compacted to revision ${revision}${tally()}. Defragment to return the space to the disk.`);
 }
@@ -64,11 +75,23 @@ export async function snapshot(outcome, signal) {
   return good("Downloaded ", link, ` (${size(received)}).`);
 }
 
+/** The member checks the space for a transaction's writes before it looks at the condition, which no key meets. */
+function acceptsWrites() {
+  const key = btoa("\0");
+  const never = { key, target: "VERSION", result: "LESS", version: 0 };
+  return v3("kv/txn", { compare: [never], success: [{ request_put: { key } }] }).then(
+    () => true,
+    (error) => (hasCode(error, RESOURCE_EXHAUSTED) ? false : Promise.reject(error)),
+  );
+}
+
 export async function disarm() {
   const { alarms = [] } = await v3("maintenance/alarm", { action: "GET" }, { reads: true });
   if (!alarms.length) return good("There are no alarms.");
   const names = alarms.map(({ alarm, memberID }) => `${alarm} on ${hexId(memberID)}`).join(", ");
   if (!(await ask("Disarm", `This removes the alarms ${names}. Fix their cause first.`))) return "";
   for (const alarm of alarms) await v3("maintenance/alarm", { ...alarm, action: "DEACTIVATE" });
-  return good("The alarms are disarmed.");
+  return (await acceptsWrites())
+    ? good("The alarms were disarmed, and this member accepted a write.")
+    : bad("The store is still full, so writes are refused again. Free more space first.");
 }

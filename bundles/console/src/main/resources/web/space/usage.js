@@ -18,6 +18,8 @@ import {
   size,
   table,
 } from "../dom.js";
+import { news } from "../heartbeat.js";
+import { panel } from "../panel.js";
 import { rangePages } from "../ranges.js";
 import { go, href } from "../routes.js";
 
@@ -41,8 +43,9 @@ function add(groups, name, bytes, limit) {
 /** Reads the keys and values of a prefix in pages, and reports the sums after each. */
 async function scan(prefix, signal, report) {
   const groups = new Map();
-  let keys = 0;
+  let [keys, revision] = [0, 0];
   for await (const page of rangePages(prefix, { serializable: true }, signal)) {
+    revision = revision || Number(page.header.revision);
     const all = keys + Number(page.count || 0);
     for (const kv of page.kvs) {
       const key = decode(kv.key);
@@ -53,7 +56,19 @@ async function scan(prefix, signal, report) {
     }
     report(groups, keys, all);
   }
-  return keys;
+  return { keys, revision };
+}
+
+/** Measuring is too costly to be repeated unasked, so the figures say when they may be old. */
+function measured({ keys, revision }) {
+  const warning = "Keys have changed since, so these figures may be out of date. Measure again.";
+  return [
+    muted(`Measured ${plural(keys, "key")}, without their history. Each segment of a bar is a prefix one level down.`),
+    panel(
+      () => news.revision > revision,
+      (changed) => changed && h("p", { class: "bad" }, warning),
+    ),
+  ];
 }
 
 const usageHref = (prefix) => href("space", { measure: "yes", prefix });
@@ -88,7 +103,7 @@ function picture(groups, prefix) {
   ];
 }
 
-export function usagePanel(signal) {
+export function usageCard(signal) {
   const prefix = input("prefix");
   const [state, bars] = [h("div"), h("div", { id: "usage" })];
   let running = new AbortController();
@@ -107,13 +122,7 @@ export function usagePanel(signal) {
     const result = await scan(bytes, mine.signal, (groups, keys, all) => {
       fill(counter, progress(`Read ${count(keys)} of ${count(all)} keys`, keys, all));
       fill(bars, picture(groups, bytes));
-    }).then(
-      (keys) =>
-        muted(
-          `Measured ${plural(keys, "key")}, without their history. Each segment of a bar is a prefix one level down.`,
-        ),
-      (error) => failure(error) || muted("Stopped. The figures are incomplete."),
-    );
+    }).then(measured, (error) => failure(error) || muted("Stopped. The figures are incomplete."));
     if (running === mine) fill(state, result);
   };
   const submit = () => void (go(usageHref(prefix.value)) || measure(parseKey(prefix.value)));

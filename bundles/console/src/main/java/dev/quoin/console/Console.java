@@ -1,11 +1,12 @@
 package dev.quoin.console;
 
 import dev.quoin.api.endpoint.ClientTls;
+import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.login.Logins;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.operations.Operations;
-import dev.quoin.api.providers.Providers;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
@@ -17,7 +18,6 @@ import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -42,13 +42,14 @@ final class Console implements AutoCloseable {
     private static final Pattern FILE = Pattern.compile("(?:[a-z]+/)?[A-Za-z0-9]+(?:\\.[a-z]+)?\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
-    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment", "api/kubernetes", "api/leader");
+    private static final Set<String> ACTIONS =
+            Set.of("api/backend", "api/defragment", "api/kubernetes", "api/leader", "api/logout");
+    private static final Response LOGGED_OUT = Response.json(200, Map.of());
 
     private final MemberCalls calls;
     private final MemberProbe probe;
     private final LeaderTransfer transfer;
     private final History history;
-    private final Supplier<@Nullable Providers> providers;
     private final KubernetesValues kubernetes = new KubernetesValues();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
@@ -57,118 +58,126 @@ final class Console implements AutoCloseable {
                 return thread;
             });
 
-    Console(Supplier<@Nullable ClientTls> tls, History history, Supplier<@Nullable Providers> providers) {
+    Console(Supplier<@Nullable ClientTls> tls, History history) {
         this.calls = new MemberCalls(tls);
         this.probe = new MemberProbe(calls);
         this.transfer = new LeaderTransfer(calls);
         this.history = history;
-        this.providers = providers;
         threads.allowCoreThreadTimeOut(true);
     }
 
-    void handle(
-            HttpRequest request, HttpResponder responder, @Nullable Member member, @Nullable Operations operations) {
+    /** @param services null while the bundle {@code server} does not run */
+    void handle(HttpRequest request, HttpResponder responder, @Nullable Services services) {
         if (!request.path().startsWith(PATH)) {
             responder.respond(301, Map.of("Location", "console/"), new byte[0]);
             return;
         }
         String name = request.path().substring(PATH.length());
         String method = ACTIONS.contains(name) ? "POST" : "GET";
-        if (!isSameOrigin(request, responder.secure(), name.isEmpty())) {
+        if (!isSameOrigin(request, responder.secure(), name)) {
             Response.error(403, "the console accepts no requests from another origin")
                     .send(responder);
-        } else if (!request.method().equals(method)) {
+        } else if (!request.method().equals(method) && !name.startsWith(V2Relay.ROUTE)) {
             Response.error(405, "use " + method).send(responder);
         } else if (!name.startsWith("api/")) {
             later(responder, () -> file(name.isEmpty() ? "index.html" : name));
-        } else if (member == null) {
+        } else if (services == null) {
             Response.error(503, EtcdError.STOPPED.text()).send(responder);
         } else {
-            call(name, request, responder, member, operations);
+            call(name, request, responder, services);
         }
     }
 
-    /** A link from another site may open the page; nothing else may come from there. */
-    private static boolean isSameOrigin(HttpRequest request, boolean secure, boolean page) {
+    /**
+     * A link from another site may open the page; nothing else may come from there, whatever {@code --cors} allows. {@code Host} is the
+     * last resort, because a reverse proxy may have replaced it.
+     */
+    private static boolean isSameOrigin(HttpRequest request, boolean secure, String name) {
+        String site = request.header("sec-fetch-site");
+        if (!site.isEmpty()) {
+            return site.matches("same-origin|none")
+                    || (name.isEmpty() && request.header("sec-fetch-dest").equals("document"));
+        }
         String origin = request.header("origin");
         String host = request.header("host");
-        // A proxy in front may have ended TLS.
-        if (!origin.isEmpty() && !origin.equals("https://" + host) && (secure || !origin.equals("http://" + host))) {
-            return false;
-        }
-        return request.header("sec-fetch-site").matches("|same-origin|none")
-                || (page && request.header("sec-fetch-dest").equals("document"));
+        // No page of another origin can send this header, and the files are the same for everybody.
+        return !request.header("quoin-same-origin").isEmpty()
+                || !name.startsWith("api/")
+                || origin.isEmpty()
+                || origin.equals("https://" + host)
+                || (!secure && origin.equals("http://" + host));
     }
 
-    private void call(
-            String name, HttpRequest request, HttpResponder responder, Member member, @Nullable Operations operations) {
+    private void call(String name, HttpRequest request, HttpResponder responder, Services services) {
+        Member member = services.member();
+        Logins logins = services.logins();
+        Operations operations = services.operations();
         Caller caller = new Caller(request.header("authorization").replaceFirst("^Bearer +", ""), request.commonName());
-        Consumer<Function<String, Response>> asRoot = work -> member.auth()
-                .requireRoot(caller, PATH + name, reply(responder, user -> later(responder, () -> work.apply(user))));
-        // Any user may list the members.
-        Consumer<Consumer<MemberListResponse>> asUser =
+        Consumer<Consumer<Logins.Description>> withLogin = next -> logins.describe(caller, reply(responder, next));
+        Consumer<Consumer<String>> ifRoot = next -> requireRoot(services, caller, request, responder, next);
+        Consumer<Function<String, Response>> asRoot =
+                work -> ifRoot.accept(user -> later(responder, () -> work.apply(user)));
+        // Any user may list the members and read the status. A learner gives only the status.
+        Consumer<Consumer<MemberListResponse>> withMembers =
                 next -> member.cluster().list(caller, MemberListRequest.getDefaultInstance(), reply(responder, next));
         Consumer<Consumer<StatusResponse>> withStatus =
                 next -> member.maintenance().status(caller, StatusRequest.getDefaultInstance(), reply(responder, next));
-        switch (name) {
-            case "api/session" -> session(member, caller, responder);
-            case "api/members" -> asUser.accept(list -> later(responder, () -> probe.members(list)));
+        Consumer<Callable<Response>> asUser = work -> withStatus.accept(status -> later(responder, work));
+        switch (name.startsWith(V2Relay.ROUTE) ? V2Relay.ROUTE : name) {
+            case "api/session" ->
+                withLogin.accept(login -> MemberState.session(member, login).send(responder));
+            case "api/logout" -> logins.end(caller, reply(responder, user -> LOGGED_OUT.send(responder)));
+            case "api/members" -> withMembers.accept(list -> later(responder, () -> probe.members(list)));
             case "api/status" ->
-                asUser.accept(list -> withStatus.accept(status -> status(status).send(responder)));
-            case "api/history" -> asUser.accept(list -> later(responder, () -> Response.json(200, history.points())));
+                withStatus.accept(status -> MemberState.status(status).send(responder));
+            case "api/problems" ->
+                withLogin.accept(login -> later(responder, () -> MemberState.problems(services.problems(), login)));
+            case "api/history" -> asUser.accept(() -> Response.json(200, history.points()));
             case "api/leader" ->
-                member.auth().requireRoot(caller, PATH + name, reply(responder, user -> {
+                ifRoot.accept(user -> {
                     var move = new LeaderTransfer.Request(
                             caller, responder.secure(), !user.isEmpty(), request.parameter("id"));
-                    asUser.accept(list -> withStatus.accept(
+                    withMembers.accept(list -> withStatus.accept(
                             status -> later(responder, () -> transfer.forward(move, status.getLeader(), list))));
-                }));
+                });
             case "api/kubernetes" ->
-                asUser.accept(list ->
-                        later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryExtend)));
-            case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, providers.get(), user));
+                asUser.accept(() -> kubernetes.decode(request.body(), responder.memory()::tryExtend));
+            case "api/flags" -> asRoot.accept(user -> services.flags().response());
+            case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, services.providers(), user));
             case "api/backend" ->
                 asRoot.accept(user -> Bundles.switchBackend(operations, user, request.parameter("name")));
             case "api/defragment" -> asRoot.accept(user -> Bundles.defragment(operations));
+            case V2Relay.ROUTE -> ifRoot.accept(user -> relay(services.v2(), request, responder));
             default -> Response.error(404, "not found").send(responder);
         }
     }
 
-    /** The gateway has this too, but not while {@code v3} is stopped. */
-    private static Response status(StatusResponse status) {
-        return Response.json(
-                200,
-                Map.<String, Object>of(
-                        "id", Long.toHexString(status.getHeader().getMemberId()),
-                        "leader", status.getLeader() == 0 ? "" : Long.toHexString(status.getLeader()),
-                        "version", status.getVersion(),
-                        "revision", status.getHeader().getRevision(),
-                        "term", status.getRaftTerm(),
-                        "committed", status.getRaftIndex(),
-                        "applied", status.getRaftAppliedIndex(),
-                        "size", status.getDbSize(),
-                        "sizeInUse", status.getDbSizeInUse(),
-                        "errors", List.copyOf(status.getErrorsList())));
+    /** Passes on the user's name. As elsewhere, the audit log gets every change and every refusal, but no read that is allowed. */
+    private static void requireRoot(
+            Services services, Caller caller, HttpRequest request, HttpResponder responder, Consumer<String> next) {
+        Runnable audited = () -> services.member().auth().requireRoot(caller, request.path(), reply(responder, next));
+        if (!request.method().equals("GET")) {
+            audited.run();
+            return;
+        }
+        services.logins().describe(caller, reply(responder, login -> {
+            if (login.root()) {
+                next.accept(login.user());
+            } else {
+                audited.run();
+            }
+        }));
     }
 
-    /** Tells the page which controls to offer. Each call is still authorized by itself. */
-    private static void session(Member member, Caller caller, HttpResponder responder) {
-        member.auth().requireRoot(caller, PATH + "api/session", new Reply<>() {
-            @Override
-            public void done(String user) {
-                Response.json(200, Map.<String, Object>of("auth", !user.isEmpty(), "root", true, "user", user))
-                        .send(responder);
-            }
-
-            @Override
-            public void failed(MemberException refusal) {
-                Response response = refusal.code() == EtcdError.Code.PERMISSION_DENIED
-                        ? Response.json(
-                                200, Map.<String, Object>of("auth", true, "root", false, "user", member.user(caller)))
-                        : Response.error(refusal);
-                response.send(responder);
-            }
-        });
+    private static void relay(@Nullable HttpHandler v2, HttpRequest request, HttpResponder responder) {
+        if (v2 == null) {
+            Response.json(404, Map.of()).send(responder);
+        } else if (!request.parameter("wait").isEmpty()) {
+            // It would outlast the caller's right.
+            Response.error(400, "the console does not wait for v2 keys").send(responder);
+        } else {
+            responder.later(() -> V2Relay.forward(v2, request, responder));
+        }
     }
 
     private static <T> Reply<T> reply(HttpResponder responder, Consumer<T> next) {

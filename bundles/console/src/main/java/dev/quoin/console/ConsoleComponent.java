@@ -4,10 +4,13 @@ import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.login.Logins;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.providers.Providers;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.status.MemberProblems;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,7 +23,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Puts the console on the client listeners. */
 @Component(
         service = HttpHandler.class,
-        configurationPid = "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE,
+        configurationPid = {"dev.quoin.member" + SettingsCheck.EFFECTIVE, "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE
+        },
         property = {
             HttpHandler.PATHS + "=/console",
             HttpHandler.PATHS + "=" + Console.PATH,
@@ -37,6 +41,13 @@ public final class ConsoleComponent implements HttpHandler {
     }
 
     private volatile boolean enabled;
+    private volatile SharedFlags flags = SharedFlags.of(Map.of());
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Logins logins;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable MemberProblems problems;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Member member;
@@ -56,13 +67,20 @@ public final class ConsoleComponent implements HttpHandler {
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable HttpHandler metrics;
 
+    @Reference(
+            target = "(" + HttpHandler.PATHS + "=/v2/)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable HttpHandler v2;
+
     private final History history = new History();
     private final Sampler sampler = new Sampler(history, () -> metrics);
-    private final Console console = new Console(() -> tls, history, () -> providers);
+    private final Console console = new Console(() -> tls, history);
 
     @Activate
     @Modified
-    void configure(Config config) {
+    void configure(Config config, Map<String, Object> settings) {
+        flags = SharedFlags.of(settings);
         enabled = config.enable$_$console();
         if (enabled) {
             sampler.start();
@@ -86,9 +104,17 @@ public final class ConsoleComponent implements HttpHandler {
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         if (enabled) {
-            console.handle(request, responder, member, operations);
+            console.handle(request, responder, services());
         } else {
             responder.respond(404, "text/plain; charset=utf-8", OFF);
         }
+    }
+
+    private @Nullable Services services() {
+        Member serving = member;
+        Logins known = logins;
+        return serving == null || known == null
+                ? null
+                : new Services(serving, known, problems, operations, providers, v2, flags);
     }
 }

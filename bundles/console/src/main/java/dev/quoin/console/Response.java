@@ -11,13 +11,15 @@ import java.util.Map;
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
 record Response(int status, String type, byte[] body) {
 
+    static final String JSON = "application/json";
+
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'";
 
     /** @param value maps, lists, strings, numbers and booleans */
     static Response json(int status, Object value) {
-        return new Response(status, "application/json", new Gson().toJson(value).getBytes(UTF_8));
+        return new Response(status, JSON, new Gson().toJson(value).getBytes(UTF_8));
     }
 
     static Response error(int status, String message) {
@@ -36,15 +38,16 @@ record Response(int status, String type, byte[] body) {
     }
 
     void send(HttpResponder responder) {
-        responder.respond(
-                status,
-                Map.of(
-                        "Content-Type", type,
-                        "Content-Security-Policy", POLICY,
-                        "Cross-Origin-Resource-Policy", "same-origin",
-                        "X-Content-Type-Options", "nosniff",
-                        "Referrer-Policy", "same-origin",
-                        "Cache-Control", "no-store"),
-                body);
+        responder.respond(status, headers(type), body);
+    }
+
+    static Map<String, String> headers(String type) {
+        return Map.of(
+                "Content-Type", type,
+                "Content-Security-Policy", POLICY,
+                "Cross-Origin-Resource-Policy", "same-origin",
+                "X-Content-Type-Options", "nosniff",
+                "Referrer-Policy", "same-origin",
+                "Cache-Control", "no-store");
     }
 }

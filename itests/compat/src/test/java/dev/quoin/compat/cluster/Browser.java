@@ -7,17 +7,23 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
@@ -26,6 +32,7 @@ import org.awaitility.core.ConditionFactory;
 final class Browser implements AutoCloseable {
 
     static final String ENTER = "\uE007";
+    private static final String HOME = "home";
     private static final Pattern PORT = Pattern.compile("successfully on port (\\d+)\\.");
 
     private final Process driver;
@@ -33,10 +40,13 @@ final class Browser implements AutoCloseable {
 
     Browser(Path directory) throws Exception {
         Path log = directory.resolve("chromedriver.log");
-        driver = new ProcessBuilder("chromedriver", "--port=0")
+        ProcessBuilder command = new ProcessBuilder("chromedriver", "--port=0")
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .redirectOutput(log.toFile());
+        // Chromium looks for client certificates below the home directory.
+        command.environment()
+                .put("HOME", Files.createDirectories(directory.resolve(HOME)).toString());
+        driver = command.start();
         try {
             Matcher port = patiently().until(() -> PORT.matcher(Files.readString(log)), Matcher::find);
             url = "http://127.0.0.1:" + port.group(1) + "/session";
@@ -71,7 +81,34 @@ final class Browser implements AutoCloseable {
         if ("root".equals(System.getProperty("user.name"))) {
             arguments.add("--no-sandbox");
         }
-        return Map.of("args", arguments, "prefs", Map.of("download.default_directory", directory.toString()));
+        Map<String, ?> anyCertificate =
+                Map.of("https://127.0.0.1:*,*", Map.of("setting", Map.of("filters", List.of(Map.of()))));
+        Map<String, ?> preferences = Map.of(
+                "download.default_directory",
+                directory.toString(),
+                "profile",
+                Map.of("content_settings", Map.of("exceptions", Map.of("auto_select_certificate", anyCertificate))));
+        return Map.of("args", arguments, "prefs", preferences);
+    }
+
+    /** Gives a certificate to the browser that is later started in a directory. It needs the tools of NSS. */
+    static void installCertificate(Path directory, TestCertificate certificate) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        char[] password = "secret".toCharArray();
+        store.setKeyEntry(
+                "user",
+                certificate.keys().getPrivate(),
+                password,
+                certificate.chain().toArray(Certificate[]::new));
+        Path file = directory.resolve("user.p12");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, password);
+        }
+        String database =
+                "sql:" + Files.createDirectories(directory.resolve(HOME).resolve(".pki/nssdb"));
+        Program.output("certutil", "-N", "--empty-password", "-d", database);
+        Program.output("pk12util", "-i", file, "-W", "secret", "-d", database);
     }
 
     static ConditionFactory patiently() {
@@ -83,6 +120,60 @@ final class Browser implements AutoCloseable {
 
     void open(String address) throws Exception {
         call("/url", Map.of("url", address));
+    }
+
+    /** The handle of the window that the other methods act on. */
+    String window() throws Exception {
+        return call("GET", "/window", Map.of()).getAsString();
+    }
+
+    void switchTo(String window) throws Exception {
+        call("/window", Map.of("handle", window));
+    }
+
+    /** Opens a window from this one, which gives it a copy of its session storage, and switches to it. */
+    String openWindow(String address) throws Exception {
+        List<JsonElement> before =
+                call("GET", "/window/handles", Map.of()).getAsJsonArray().asList();
+        script("window.open(arguments[0], '_blank', 'popup,width=1100,height=800')", address);
+        String opened = patiently()
+                .until(
+                        () -> call("GET", "/window/handles", Map.of()).getAsJsonArray().asList().stream()
+                                .filter(handle -> !before.contains(handle))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .getAsString();
+        switchTo(opened);
+        return opened;
+    }
+
+    /** Closes all windows but one, and switches to that. */
+    void closeWindowsBut(String window) throws Exception {
+        for (JsonElement handle : call("GET", "/window/handles", Map.of()).getAsJsonArray()) {
+            if (!handle.getAsString().equals(window)) {
+                switchTo(handle.getAsString());
+                call("DELETE", "/window", Map.of());
+            }
+        }
+        switchTo(window);
+    }
+
+    /** The text in the field with this name. */
+    String value(String name) throws Exception {
+        return script("return document.getElementsByName(arguments[0])[0].value", name)
+                .getAsString();
+    }
+
+    /** All of the page's markup, also what is not visible. */
+    String markup() throws Exception {
+        return script("return document.documentElement.outerHTML").getAsString();
+    }
+
+    /** Fills in the console's login dialog. */
+    void logIn(String name, String password) {
+        type("user", name);
+        type("password", password + ENTER);
     }
 
     JsonElement script(String source, Object... arguments) throws Exception {
@@ -191,9 +282,15 @@ final class Browser implements AutoCloseable {
     }
 
     private JsonElement call(String path, Map<String, ?> body) throws IOException, InterruptedException {
+        return call("POST", path, body);
+    }
+
+    private JsonElement call(String method, String path, Map<String, ?> body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
                 .timeout(Duration.ofMinutes(2))
-                .POST(HttpRequest.BodyPublishers.ofString(new Gson().toJson(body)))
+                .method(
+                        method,
+                        HttpRequest.BodyPublishers.ofString(method.equals("POST") ? new Gson().toJson(body) : ""))
                 .build();
         HttpResponse<String> response = Http.CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 200) {

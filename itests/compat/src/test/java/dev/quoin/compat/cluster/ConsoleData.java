@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Prepares and checks the console's data through a member's JSON gateway. Strings have one character for each byte. */
 final class ConsoleData {
@@ -79,12 +81,29 @@ final class ConsoleData {
         v3("kv/put", Map.of("key", base64(key), "value", base64(value)));
     }
 
+    void putEmptyKeys(String prefix, int count) throws Exception {
+        for (int first = 0; first < count; first += 128) {
+            List<?> puts = IntStream.range(first, Math.min(count, first + 128))
+                    .mapToObj(i -> Map.of("request_put", Map.of("key", base64(prefix + i))))
+                    .toList();
+            v3("kv/txn", Map.of("success", puts));
+        }
+    }
+
     String get(String key) throws Exception {
-        JsonObject found = v3("kv/range", Map.of("key", base64(key)))
-                .getAsJsonArray("kvs")
-                .get(0)
-                .getAsJsonObject();
-        return new String(Base64.getDecoder().decode(found.get("value").getAsString()), ISO_8859_1);
+        return new String(
+                Base64.getDecoder().decode(find(key).orElseThrow().get("value").getAsString()), ISO_8859_1);
+    }
+
+    Optional<JsonObject> find(String key) throws Exception {
+        return Optional.ofNullable(v3("kv/range", Map.of("key", base64(key))).getAsJsonArray("kvs"))
+                .map(found -> found.get(0).getAsJsonObject());
+    }
+
+    /** The answer to a read of {@code /app/key} with another token. */
+    HttpResponse<String> readWith(String other) throws Exception {
+        String body = new Gson().toJson(Map.of("key", base64("/app/key")));
+        return Http.send("POST", member.endpoint() + "/v3/kv/range", body, "Authorization", other);
     }
 
     String tokenOf(String name) throws Exception {

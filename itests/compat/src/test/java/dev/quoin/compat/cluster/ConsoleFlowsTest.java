@@ -111,7 +111,7 @@ class ConsoleFlowsTest {
         browser.click("Delete");
         browser.click("Delete key");
         browser.awaitText("#tree details:has(> summary[data-count='2']):has([href$=three])", "three", "two");
-        visit("parts");
+        visit("bundles");
         browser.awaitText("nav [aria-current]", "Bundles");
         browser.click("Keys");
         browser.awaitText("#tree", "three");
@@ -157,7 +157,7 @@ class ConsoleFlowsTest {
         browser.click("Save");
         browser.click("Save anyway");
         browser.awaitText("#detail", "version 3");
-        browser.click("History");
+        browser.awaitText("#history", "version 3");
         browser.clickOn("#detail li:last-child summary");
         browser.click("Restore this version");
         browser.click("Restore");
@@ -170,7 +170,7 @@ class ConsoleFlowsTest {
         String everyByte = IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
         data.put("/bulk/" + everyByte, everyByte);
         data.put("/bulk0", "outside");
-        putEmptyKeys("/bulk/", 120);
+        data.putEmptyKeys("/bulk/", 120);
         visit("keys?prefix=/bulk/");
         browser.click("Export");
         browser.awaitText("#outcome", "Exported 121 keys");
@@ -219,9 +219,7 @@ class ConsoleFlowsTest {
             browser.upload("import", Files.writeString(Files.createTempFile(directory, "", ".json"), refusal.getKey()));
             browser.awaitText("#outcome", "Nothing is imported", refusal.getValue());
         }
-        putEmptyKeys("/refused/", 10_001);
-        browser.click("Delete prefix");
-        browser.awaitText("#outcome", "10,001 keys are not deleted");
+        data.putEmptyKeys("/refused/", 10_001);
         browser.click("Export");
         browser.awaitText("#outcome", "Not exported");
     }
@@ -277,26 +275,19 @@ class ConsoleFlowsTest {
 
     @Test
     void saysWhyAWatchIsRefusedAndResumesIt() throws Exception {
-        data.put("/app/watched/key", "first");
         becomeUser("reader");
         visit("keys?prefix=/granted/");
-        browser.awaitText("#tree", "Live updates have stopped: etcdserver: permission denied.");
+        browser.awaitText("#tree", "Refused: etcdserver: permission denied.");
         data.letReaderRead("/granted/");
         data.put("/granted/late", "");
         browser.awaitText("#tree", "late");
-        browser.awaitNoText("#tree", "Live updates");
+        browser.awaitNoText("#tree", "Refused");
 
-        data.limit("set", "--for-user=reader", "--watchers=1");
-        try {
-            // Three watchers, because one with a start revision is admitted up to twice the limit.
-            visit("keys?prefix=/granted/&key=/app/watched/key&watch=yes&under=/granted/");
-            browser.awaitText("main", "Live updates have stopped", "is limited to 1 watchers");
-            data.put("/app/watched/key", "second");
-        } finally {
-            data.limit("remove", "--for-user=reader");
-        }
-        browser.awaitText("#value", "second");
-        browser.awaitNoText("main", "Live updates");
+        visit("keys?prefix=/granted/&watch=yes&under=/watched/");
+        browser.awaitText("main", "Refused: etcdserver: permission denied.");
+        data.letReaderRead("/watched/");
+        browser.awaitText("main", "Watching.");
+        browser.awaitNoText("main", "Refused");
     }
 
     @Test
@@ -418,8 +409,12 @@ class ConsoleFlowsTest {
         browser.type("peer-url", added.peerUrl() + ENTER);
         browser.awaitText("dialog", "The quorum stays 2 of 3 voters.");
         browser.click("Add member");
-        browser.awaitText("main", "m4 is added.", "not started");
-        added.flags(browser.text("#outcome pre").split(" \\\\\n", -1)).start();
+        browser.awaitText("main", "m4 is added.", "not started", "Start m4");
+        List<String> command = List.of(browser.text(".start pre").split(" \\\\\n +", -1));
+        added.flags(command.stream()
+                        .filter(word -> word.matches("--(name|initial-).*"))
+                        .toArray(String[]::new))
+                .start();
 
         patiently().until(() -> {
             browser.clickOn("[aria-label='Promote: m4']");
@@ -561,14 +556,5 @@ class ConsoleFlowsTest {
 
     private void visit(String view) throws Exception {
         browser.open(secureUrls.get("m1") + "/console/#" + view);
-    }
-
-    private void putEmptyKeys(String prefix, int count) throws Exception {
-        for (int first = 0; first < count; first += 128) {
-            List<?> puts = IntStream.range(first, Math.min(count, first + 128))
-                    .mapToObj(i -> Map.of("request_put", Map.of("key", base64(prefix + i))))
-                    .toList();
-            data.v3("kv/txn", Map.of("success", puts));
-        }
     }
 }

@@ -34,13 +34,18 @@ class ConsoleLoginTest {
 
             browser.open(member.endpoint() + "/console/#keys");
             browser.type("user", "any");
-            browser.type("password", issuer.token("alice", Instant.now().plusSeconds(30)) + ENTER);
+            // The token is pasted, because on a busy machine it would expire while it is typed.
+            browser.script(
+                    "document.getElementsByName('password')[0].value = arguments[0]",
+                    issuer.token("alice", Instant.now().plusSeconds(30)));
+            browser.click("Log in");
             browser.awaitText("#user", "alice");
             browser.awaitText("main", "greeting");
 
             browser.awaitText("dialog", "Your session has ended");
             browser.type("password", issuer.token("alice") + ENTER);
-            browser.awaitNoText("body", "Your session has ended", "Live updates have stopped");
+            browser.awaitNoText("body", "Your session has ended");
+            browser.awaitText("main", "greeting");
             assertThat(browser.errors()).isEmpty();
         }
     }

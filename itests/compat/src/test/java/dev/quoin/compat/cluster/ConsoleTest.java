@@ -124,7 +124,9 @@ class ConsoleTest {
         data.put("/edit", "theirs");
         browser.awaitText("#value", "theirs");
         browser.click("Save");
-        browser.awaitText("#detail", "someone else has changed this key");
+        browser.awaitText("dialog", "Someone else has changed this key", "theirs");
+        browser.click("Cancel");
+        browser.click("Discard");
         assertThat(data.get("/edit")).isEqualTo("theirs");
 
         browser.click("History");
@@ -198,11 +200,11 @@ class ConsoleTest {
         browser.click("Save");
         browser.awaitText("#detail", "Saved.", "a&b", "expires in");
 
-        send("PUT", "/v2/keys/old?value=theirs", "");
         browser.click("Delete");
+        browser.awaitText("dialog", "This removes /old");
+        send("PUT", "/v2/keys/old?value=theirs", "");
         browser.click("Delete key");
         browser.awaitText("#detail", "someone else has changed this key");
-        browser.click("old");
         browser.awaitText("#value", "theirs");
         browser.click("Delete");
         browser.click("Delete key");
@@ -344,7 +346,8 @@ class ConsoleTest {
         assertThat(switchWithoutAuth.body()).contains("read-only while authentication is off");
         assertThat(send("GET", "/console/", "").headers().firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'"));
-        for (String route : List.of("api/members", "api/status", "api/history")) {
+        for (String route :
+                List.of("api/members", "api/status", "api/history", "api/problems", "api/flags", "api/v2/keys/")) {
             assertThat(status("GET", route)).as(route).isEqualTo(401);
         }
         assertThat(status("POST", "api/leader?id=none", "Authorization", token)).isEqualTo(400);
@@ -405,11 +408,9 @@ class ConsoleTest {
         browser.type("value", "kept");
         data.v3("auth/user/changepw", Map.of("name", "root", "password", "secret"));
         data.logIn();
-        // By script: a background request may have opened the login dialog already, which takes a pointer's clicks.
-        browser.script(
-                "[...document.querySelectorAll('button')].findLast(each => each.textContent === 'Save').click()");
         browser.awaitText("dialog", "Your session has ended.");
         browser.type("password", "secret" + ENTER);
+        browser.click("Save");
         browser.awaitText("#value", "kept");
     }
 
@@ -419,11 +420,11 @@ class ConsoleTest {
         visit("root", "Cluster");
         String id = data.v3("maintenance/status", Map.of()).get("leader").getAsString();
         data.v3("maintenance/alarm", Map.of("action", "ACTIVATE", "alarm", "NOSPACE", "memberID", id));
-        browser.awaitText("#health", "Alarm NOSPACE on m", "compact");
+        browser.awaitText("#health", "alarm NOSPACE is active on m", "compact");
         visit("root", "Space");
         browser.click("Disarm alarms");
         browser.click("Disarm");
-        browser.awaitText("main", "The alarms are disarmed.");
+        browser.awaitText("main", "The alarms were disarmed");
 
         visit("root", "Cluster");
         browser.awaitText("#members", "leader");
