@@ -157,7 +157,7 @@ public final class RevocableSnapshot implements BackendSnapshot {
     }
 
     /** A cursor that keeps its current pair, because the engine's may be closed between two calls. */
-    private abstract class Walk {
+    abstract class Walk {
         byte[] key = {};
 
         abstract boolean advance() throws BackendException;
