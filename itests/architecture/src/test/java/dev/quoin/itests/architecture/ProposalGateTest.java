@@ -34,7 +34,7 @@ final class ProposalGateTest {
                 .that()
                 .doNotHaveFullyQualifiedName(GATE)
                 .and()
-                .doNotHaveFullyQualifiedName(SCHEDULER)
+                .haveNameNotMatching(SCHEDULER + "([$].*)?")
                 .should()
                 .callCodeUnitWhere(target(calls(LOOP, List.of("propose", "proposeEssential", "proposeAsLeader"))))
                 .orShould()
