@@ -138,12 +138,16 @@ final class KilledCommandsTest {
         }
     }
 
-    /** Returns the bundles with their versions and states, the providers, and the engine. */
+    /**
+     * Returns the bundles with their versions and states, the providers, and the engine. The column UPDATED is left out, because a
+     * deployment is undone by an update to the earlier jar.
+     */
     private List<String> software() throws IOException {
         return Stream.concat(
                         member.quoin("bundles").lines(),
                         member.quoin("status").lines().filter(line -> line.matches("(provider|backend) .*")))
                 .map(line -> line.replaceAll(" +", " ").replaceFirst("^(backend \\w+).*", "$1"))
+                .map(line -> line.replaceFirst(" yes$", ""))
                 .sorted()
                 .toList();
     }
