@@ -91,16 +91,14 @@ record ReplicatedState(
         membership.recoverStored(booted.store());
         Alarms alarms = new Alarms(() -> membership.appliesFrom(CompatibilityLevel.V3_5));
         alarms.load(booted.store());
+        Authorizer authorizer = new Authorizer(
+                auth, logins, () -> current.get().keyValues().lessor(), clientCertAuth, membership::appliesFrom);
+        authorizer.loadLogouts(booted.store());
         return new ReplicatedState(
                 current,
                 membership,
                 alarms,
-                new Authorizer(
-                        auth,
-                        logins,
-                        () -> current.get().keyValues().lessor(),
-                        clientCertAuth,
-                        membership::appliesFrom),
+                authorizer,
                 new AppliedIndex(booted.snapshot().index()),
                 new AppliedHashes(() -> current.get().keyValues()),
                 checks);

@@ -1,8 +1,16 @@
 package dev.quoin.server.access.login;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +22,11 @@ import java.util.regex.Pattern;
  * apply thread writes, and any thread reads.
  *
  * <p>The members learn of a logout from the log. As for a {@linkplain Sessions session}, the entry is etcd's {@code authenticate} for the
- * empty user name, which etcd and earlier releases apply as a failed login, and which changes no stored state. Its {@code
- * simple_token} is {@code logout <SHA-256 of the token's core> <user>}. A member forgets its logouts when it restarts.
+ * empty user name, which etcd and earlier releases apply as a failed login, and which changes no replicated state. Its {@code
+ * simple_token} is {@code logout <SHA-256 of the token's core> <user>}.
+ *
+ * <p>Each member keeps them in {@link Bucket#LOCAL}, in one record for each user. A database image lacks that bucket, so a member
+ * misses the logouts in a part of the log that an image has replaced.
  */
 public final class Logouts {
     /** A user's further logouts push out its oldest ones, and never those of another user. */
@@ -33,28 +44,71 @@ public final class Logouts {
     }
 
     /** Remembers the logout of an entry, and returns whether the entry is one. */
-    public boolean apply(InternalAuthenticateRequest entry) {
+    public boolean apply(StoreTxn txn, InternalAuthenticateRequest entry) {
         Matcher fields = ENTRY.matcher(entry.getSimpleToken());
         if (!entry.getName().isEmpty() || !fields.matches()) {
             return false;
         }
-        Set<String> ended = new LinkedHashSet<>(digests.getOrDefault(fields.group(2), Set.of()));
-        ended.add(fields.group(1));
-        if (ended.size() > PER_USER_MAX) {
-            ended.remove(ended.iterator().next());
-        }
-        digests.put(fields.group(2), ended);
+        add(fields.group(2), List.of(fields.group(1)));
+        write(txn, fields.group(2));
         return true;
     }
 
+    /** Adds the logouts that a store has of some users. */
+    public void load(StateStore store, Collection<String> users) throws BackendException {
+        for (String user : users) {
+            byte[] stored = store.get(Bucket.LOCAL, key(user));
+            if (stored != null) {
+                add(user, List.of(new String(stored, US_ASCII).split(" ", -1)));
+            }
+        }
+    }
+
+    /** Takes the logouts of a snapshot's users along into its store, which has the sender's only if it came as the engine's files. */
+    public void moveTo(StateStore next, Collection<String> users) throws BackendException {
+        digests.keySet().retainAll(Set.copyOf(users));
+        load(next, users);
+        if (!digests.isEmpty()) {
+            StoreTxn txn = next.begin();
+            try {
+                digests.keySet().forEach(user -> write(txn, user));
+            } finally {
+                txn.end();
+            }
+        }
+    }
+
     /** Drops the logouts of a user that has been deleted. */
-    public void forget(String user) {
-        digests.remove(user);
+    public void forget(StoreTxn txn, String user) {
+        if (digests.remove(user) != null) {
+            txn.delete(Bucket.LOCAL, key(user));
+        }
     }
 
     public boolean contains(String user, String token) {
         Set<String> ended = digests.get(user);
         return ended != null && ended.contains(digest(token));
+    }
+
+    private void add(String user, List<String> more) {
+        Set<String> ended = new LinkedHashSet<>(digests.getOrDefault(user, Set.of()));
+        ended.addAll(more);
+        while (ended.size() > PER_USER_MAX) {
+            ended.remove(ended.iterator().next());
+        }
+        digests.put(user, ended);
+    }
+
+    private void write(StoreTxn txn, String user) {
+        txn.put(
+                Bucket.LOCAL,
+                key(user),
+                String.join(" ", digests.getOrDefault(user, Set.of())).getBytes(US_ASCII));
+    }
+
+    /** A user's name may be longer than an engine's keys. */
+    private static byte[] key(String user) {
+        return ("logouts-" + Sessions.digest(user)).getBytes(US_ASCII);
     }
 
     private static String digest(String token) {

@@ -85,13 +85,13 @@ public final class Authorizer {
 
     /** See {@link AuthStore#apply}. The apply thread. */
     public String apply(StoreTxn txn, InternalRaftRequest entry, long index) throws MemberException {
-        if (entry.hasAuthenticate() && logouts.apply(entry.getAuthenticate())) {
+        if (entry.hasAuthenticate() && logouts.apply(txn, entry.getAuthenticate())) {
             withdrawals.applied(entry, store.state());
             return "";
         }
         String token = store.apply(txn, entry, index, rules());
         if (entry.hasAuthUserDelete()) {
-            logouts.forget(entry.getAuthUserDelete().getName());
+            logouts.forget(txn, entry.getAuthUserDelete().getName());
         }
         if (!entry.hasAuthenticate()) {
             logins.passwordless().applied(entry);
@@ -100,11 +100,17 @@ public final class Authorizer {
         return token;
     }
 
+    /** Reads the logouts of the member's earlier runs, before it applies an entry. */
+    public void loadLogouts(StateStore stored) throws IOException {
+        logouts.load(stored, store.state().users());
+    }
+
     /** Takes the users and roles of a snapshot's store, before that replaces the former one. The apply thread. */
     public void reload(StateStore former, StateStore next) throws IOException {
         AuthState before = store.state();
         logins.passwordless().load(next);
         store.reload(next);
+        logouts.moveTo(next, store.state().users());
         withdrawals.reloaded(before, store.state(), former, next);
     }
 

@@ -2,7 +2,11 @@ package dev.quoin.server.access.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
+import dev.quoin.server.fixture.MapStore;
+import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LogoutsTest {
@@ -10,6 +14,7 @@ class LogoutsTest {
     private static final String JWT = "eyJhbGciOiJFUzI1NiJ9.eyJ1c2VybmFtZSI6ImFubiJ9.";
 
     private final Logouts logouts = new Logouts();
+    private final MapStore store = new MapStore();
 
     @Test
     void endsEverySpellingOfATokenAndNoOtherToken() {
@@ -41,10 +46,53 @@ class LogoutsTest {
         assertThat(entry.getName()).isEmpty();
         assertThat(entry.toString()).doesNotContain("abcdefghijklmnop");
         assertThat(Sessions.parse(entry, 1)).isNull();
-        assertThat(logouts.apply(entry.toBuilder().setName("ann").build())).isFalse();
+        assertThat(logouts.apply(store.begin(), entry.toBuilder().setName("ann").build()))
+                .isFalse();
+    }
+
+    @Test
+    void aLogoutOutlastsARestartButNotItsUser() throws IOException {
+        logOut("ann", JWT);
+        logOut("ann", SIMPLE);
+        logOut("bob", JWT);
+        StoreTxn txn = store.begin();
+        logouts.forget(txn, "bob");
+        txn.end();
+
+        Logouts restarted = startedOn(store);
+        assertThat(restarted.contains("ann", JWT)).isTrue();
+        assertThat(restarted.contains("ann", SIMPLE)).isTrue();
+        assertThat(restarted.contains("ann", "other")).isFalse();
+        assertThat(restarted.contains("bob", JWT)).isFalse();
+    }
+
+    @Test
+    void aSnapshotsStoreKeepsItsOwnLogoutsAndGetsThoseOfItsUsers() throws IOException {
+        logOut("ann", JWT);
+        logOut("bob", JWT);
+        MapStore next = new MapStore();
+        StoreTxn txn = next.begin();
+        new Logouts().apply(txn, Logouts.entry("ann", SIMPLE).getAuthenticate());
+        txn.end();
+
+        logouts.moveTo(next, List.of("ann"));
+        for (Logouts each : List.of(logouts, startedOn(next))) {
+            assertThat(each.contains("ann", JWT)).isTrue();
+            assertThat(each.contains("ann", SIMPLE)).isTrue();
+            assertThat(each.contains("bob", JWT)).isFalse();
+        }
+    }
+
+    private static Logouts startedOn(MapStore stored) throws IOException {
+        Logouts started = new Logouts();
+        started.load(stored, List.of("ann", "bob"));
+        return started;
     }
 
     private void logOut(String user, String token) {
-        assertThat(logouts.apply(Logouts.entry(user, token).getAuthenticate())).isTrue();
+        StoreTxn txn = store.begin();
+        assertThat(logouts.apply(txn, Logouts.entry(user, token).getAuthenticate()))
+                .isTrue();
+        txn.end();
     }
 }
