@@ -4,7 +4,8 @@ import { toArray } from "./bytes.js";
 import { send, sleep } from "./http.js";
 import { afterLogin, requireLogin, token } from "./login.js";
 
-const LOGIN_NEEDED = /user name is empty|invalid auth token|revision of auth store is old/;
+const LOGIN_NEEDED = /user name is empty|invalid auth token/;
+const OLD_JWT = /revision of auth store is old/;
 const RATE_LIMITED = /^etcdserver: limit exceeded: .* (\d+) requests per second$/;
 const RATE_RETRIES_MAX = 10;
 
@@ -28,9 +29,10 @@ export async function authorized(url, options) {
       return await send(url, { ...options, token: sent });
     } catch (error) {
       const [, perSecond] = RATE_LIMITED.exec(error.message) || [];
+      const isOld = OLD_JWT.test(error.message);
       if (perSecond && retries++ < RATE_RETRIES_MAX) await nextTurn(perSecond);
-      else if (!LOGIN_NEEDED.test(error.message)) throw error;
-      else if (sent === token()) await requireLogin();
+      else if (!isOld && !LOGIN_NEEDED.test(error.message)) throw error;
+      else if (sent === token()) await requireLogin(isOld && "A JWT ends with each change of users or roles.");
     }
   }
 }

@@ -40,9 +40,8 @@ export function size(bytes) {
 
 export function failure(error) {
   if (error.name === "AbortError") return "";
-  return bad(
-    error.status === 403 ? `Refused: ${error.message}. Log in as a user who has the permission.` : error.message,
-  );
+  const denied = error.status === 403 && !error.plain;
+  return bad(denied ? `Refused: ${error.message}. Log in as a user who has the permission.` : error.message);
 }
 
 export function duration(seconds) {

@@ -22,7 +22,7 @@ function parsed(text) {
 
 /**
  * The error is `unserved` if no bundle serves the path, as against a lease, member or v2 key that is not found. If the
- * bundle that served it has stopped, `stopped` is its name.
+ * bundle that served it has stopped, `stopped` is its name. A `plain` error is the port's, whoever the user is.
  */
 export function refusal(url, options, status, text) {
   // The member sends no HTML, and a reverse proxy's page is not for the user to read.
@@ -41,5 +41,5 @@ export function refusal(url, options, status, text) {
   else if (unserved && url.startsWith("../v3/"))
     message =
       "The console needs the JSON gateway. Start the member with the feature gateway, and without --enable-grpc-gateway=false.";
-  return Object.assign(new Error(message), { status, body, unserved, stopped });
+  return Object.assign(new Error(message), { status, body, unserved, stopped, plain: !given });
 }

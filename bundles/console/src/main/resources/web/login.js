@@ -61,11 +61,11 @@ function hidePage() {
 }
 
 /** Follows the member's refusal of the credentials. Resolves after the next login. */
-export function requireLogin() {
+export function requireLogin(reason) {
   sessionStorage.removeItem(TOKEN);
   if (!pause) {
     hidePage();
-    showDialog(pause.user && muted("Your session has ended. Log in again to continue."));
+    showDialog(pause.user && muted(`${reason || "Your session has ended."} Log in again to continue.`));
   }
   return pause.ended;
 }

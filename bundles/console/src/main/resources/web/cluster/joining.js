@@ -2,7 +2,7 @@
 // The cluster learns a member's name and client URL only when it starts. Until then this browser remembers them, and
 // any other makes them up.
 import { command } from "../commands.js";
-import { h, muted } from "../dom.js";
+import { bad, h, muted } from "../dom.js";
 
 const STORED = `${location.pathname} added members`;
 const CLIENT_PORT = 2379;
@@ -32,8 +32,37 @@ function defaultClientUrl(member, members) {
   return member.peerUrls[0].replace(/^\w+(:\/\/.*):\d+$/, `${scheme}$1:${CLIENT_PORT}`);
 }
 
+const clientUrlOf = (member, members) =>
+  (remembered()[member.id] || {}).clientUrl || defaultClientUrl(member, members);
+const address = (url) => url.replace(/^\w+:\/\//, "").replace(/^localhost:/, "127.0.0.1:");
+const isLoopback = (url) => /^(127\.[\d.]+|\[::1\]):/.test(address(url));
+
+/** Refuses a new member that could not listen, such as a second one on a machine with the default client port. */
+export function checkPorts(peerUrl, clientUrl, members) {
+  const wanted = [peerUrl, clientUrl || defaultClientUrl({ peerUrls: [peerUrl] }, members)].map(address);
+  if (wanted[0] === wanted[1]) throw new Error(`Not added: the peer URL and the client URL both have ${wanted[0]}.`);
+  for (const member of members) {
+    const urls = [...member.peerUrls, ...(member.name ? member.urls : [clientUrlOf(member, members)])];
+    const taken = urls.map(address).find((each) => wanted.includes(each));
+    const kind = taken === wanted[0] ? "peer" : "client";
+    if (taken) throw new Error(`Not added: ${plannedName(member)} uses ${taken}. Type a ${kind} URL with a free port.`);
+  }
+}
+
+/** Warns if the new member may be on another machine, from which a member's peer URL leads nowhere. */
+export function loopbackWarning(peerUrl, members) {
+  const local = !isLoopback(peerUrl) && members.find((member) => member.peerUrls.every(isLoopback));
+  return (
+    local &&
+    bad(
+      `Another machine cannot reach ${plannedName(local)} at ${local.peerUrls[0]}. If the new member runs on one, `,
+      `first restart ${plannedName(local)} with other --listen-peer-urls, and run etcdctl member update ${local.id} --peer-urls=URL.`,
+    )
+  );
+}
+
 function startCommand(member, members, { always, clientTls, peerTls }) {
-  const clientUrl = (remembered()[member.id] || {}).clientUrl || defaultClientUrl(member, members);
+  const clientUrl = clientUrlOf(member, members);
   const cluster = members.flatMap((each) => each.peerUrls.map((url) => `${plannedName(each)}=${url}`));
   const flags = [
     `--name=${plannedName(member)}`,

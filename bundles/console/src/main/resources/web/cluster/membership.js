@@ -4,7 +4,7 @@
 import { own, v3 } from "../api.js";
 import { hexId } from "../bytes.js";
 import { action, ask, bad, DANGER, field, form, good, h, input, plural, select } from "../dom.js";
-import { checkName, remember } from "./joining.js";
+import { checkName, checkPorts, loopbackWarning, remember } from "./joining.js";
 import { nameOf } from "./members.js";
 
 const votersOf = (members) => members.filter((member) => !member.learner);
@@ -67,8 +67,10 @@ async function addMember({ name, url, clientUrl, learner }, members) {
   checkUrl("peer URL", url);
   if (clientUrl) checkUrl("client URL", clientUrl);
   checkName(name, members);
+  checkPorts(url, clientUrl, members);
   const consequence = `This adds ${name} at ${url} as a ${learner ? "learner, which has no vote" : "voter"}.`;
-  if (!(await ask("Add member", consequence, quorumChange(members, [...members, { learner, down: true }])))) return;
+  const quorum = quorumChange(members, [...members, { learner, down: true }]);
+  if (!(await ask("Add member", consequence, loopbackWarning(url, members), quorum))) return;
   const added = await v3("cluster/member/add", { peerURLs: [url], isLearner: learner });
   remember(hexId(added.member.ID), { name, clientUrl }, members);
   return good(`${name} is added.`);

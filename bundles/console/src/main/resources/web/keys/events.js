@@ -29,7 +29,9 @@ function changesBelow(prefix) {
     const latest = news.revision;
     if (seen === null || latest <= seen) {
       const revision = await watchableRevision(requests);
-      if (seen === null) seen = revision;
+      // The revision goes back when the member is started on older or new data.
+      seen = Math.min(revision, seen === null ? revision : seen);
+      events = events.filter((event) => event.revision <= seen);
       return { events, gap };
     }
     const after = Math.max(seen, latest - REVISIONS_BEHIND_MAX);

@@ -25,7 +25,10 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
     /** A browser lets only a page of the same origin send this header, because {@link #HEADERS} does not allow it to others. */
     private static final String SAME_ORIGIN = "quoin-same-origin";
 
-    /** The console's scripts are the same for everybody. A page cannot add a header to the requests for them. */
+    /**
+     * The console's scripts are the same for everybody, and a page cannot add a header to the requests for them. They load under any
+     * name in {@code Origin}, so that the page can show why its calls are refused.
+     */
     private static final Pattern SCRIPT = Pattern.compile("/console/(?:[a-z]+/)?[A-Za-z0-9.]+\\.js");
 
     private static final String METHODS = "POST, GET, OPTIONS, PUT, DELETE";
@@ -56,9 +59,11 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
         if (!cors || refusal.isEmpty() || refusal.get().rebound()) {
             return refusal;
         }
-        boolean script = request.method().equals(HttpMethod.GET)
-                && SCRIPT.matcher(request.uri()).matches();
-        if (!script && !headers.contains(SAME_ORIGIN)) {
+        if (request.method().equals(HttpMethod.GET)
+                && SCRIPT.matcher(request.uri()).matches()) {
+            return pages.refusal(name -> name.equals("origin") ? null : headers.get(name), secure);
+        }
+        if (!headers.contains(SAME_ORIGIN)) {
             return refusal;
         }
         String used = headers.get(HttpHeaderNames.ORIGIN, "").replaceFirst("^https?://", "");

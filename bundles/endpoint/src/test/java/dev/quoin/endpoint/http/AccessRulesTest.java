@@ -20,8 +20,8 @@ class AccessRulesTest {
             passes | POST /v3/kv/put             | http://10.0.0.1:8080 | quoin-same-origin=yes
             passes | POST /v3/kv/put             | http://own.test      | quoin-same-origin=yes
             passes | GET /console/keys/page.js   | http://own.test:8080 | accept=*/*
+            passes | GET /console/main.js        | http://page.test     | accept=*/*
             host   | POST /v3/kv/put             | http://page.test     | quoin-same-origin=yes
-            host   | GET /console/main.js        | http://page.test     | accept=*/*
             origin | POST /v3/kv/put             | http://10.0.0.1:8080 | accept=*/*
             origin | POST /v3/kv/put             | null                 | quoin-same-origin=yes
             origin | OPTIONS /v3/kv/put          | http://10.0.0.1:8080 | access-control-request-headers=quoin-same-origin

@@ -100,6 +100,37 @@ final class ConsolePresentTest extends ConsoleFixture {
     }
 
     @Test
+    void behindAProxyUnderAnUnknownNameThePageSaysWhatToDo() throws Exception {
+        int port = Ports.free();
+        try (Program proxy = ReverseProxy.NGINX.start(directory, port, member)) {
+            proxy.await("an answer", () -> Http.succeeds("http://127.0.0.1:" + port + "/version"));
+            data.put("/hidden", "value");
+            browser.open("http://page.test:" + port + "/console/#keys");
+            browser.awaitText("#tree", "page.test", "--host-whitelist");
+            assertThat(browser.text("main")).doesNotContain("/hidden", "Log in as");
+        }
+    }
+
+    @Test
+    void aLiveWatchGoesOnWhenTheMemberIsStartedOnNewData() throws Exception {
+        try (Server wiped = newMember("wiped").startReady()) {
+            ConsoleData own = new ConsoleData(wiped);
+            browser.open(wiped.endpoint() + "/console/#keys?watch=yes");
+            browser.awaitText("main", "Watching.");
+            for (String value : List.of("first", "second", "third")) {
+                own.put("/former", value);
+            }
+            browser.awaitText("#events", "third");
+            wiped.stop();
+            wiped.wipe();
+            wiped.startReady();
+            browser.awaitText("#events", "No changes yet.");
+            own.put("/fresh", "anew");
+            browser.awaitText("#events", "anew");
+        }
+    }
+
+    @Test
     void sevenVisibleWindowsFollowAKeyAndAWatchOverSixConnections() throws Exception {
         data.put("/shared", "first");
         String view = "keys?key=/shared&watch=yes";

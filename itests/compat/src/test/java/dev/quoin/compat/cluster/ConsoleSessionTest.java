@@ -13,6 +13,7 @@ import dev.quoin.itests.support.tls.TestCertificate;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -198,6 +199,7 @@ final class ConsoleSessionTest extends ConsoleFixture {
             own.v3("auth/user/grant", Map.of("user", "alice", "role", "reader"));
             own.logIn();
             signing.awaitLine("fetched the keys of an OIDC issuer");
+            List<String> ended = new ArrayList<>();
             for (var login :
                     Map.of("reader", "secret", "alice", issuer.token("alice")).entrySet()) {
                 logIn(secure + "/console/#keys?key=/app/key", login.getKey(), login.getValue());
@@ -209,7 +211,21 @@ final class ConsoleSessionTest extends ConsoleFixture {
                 browser.click("Log out");
                 browser.awaitText("dialog", "Log in");
                 assertThat(own.readWith(token).body()).contains("invalid auth token");
+                ended.add(token);
             }
+
+            browser.logIn("root", "secret");
+            browser.awaitText("#value", "for ");
+            String kept = token();
+            signing.restart();
+            patiently().until(() -> own.readWith(issuer.token("alice")).statusCode() == 200);
+            assertThat(own.readWith(kept).statusCode()).isEqualTo(200);
+            for (String token : ended) {
+                assertThat(own.readWith(token).body()).as("after a restart").contains("invalid auth token");
+            }
+
+            own.v3("auth/role/add", Map.of("name", "another"));
+            browser.awaitText("dialog", "A JWT ends with each change of users or roles.");
         }
     }
 
