@@ -37,7 +37,7 @@ public final class MemoryCgroup implements Closeable {
             String[] fields = line.split(":", 3);
             String own = fields[2].substring(1);
             if (unified && fields[1].isEmpty()) {
-                Path parent = own.isEmpty() ? MOUNT : MOUNT.resolve(own).getParent();
+                Path parent = own.isEmpty() ? MOUNT : MOUNT.resolve(own).resolve("..");
                 Files.writeString(parent.resolve("cgroup.subtree_control"), "+memory");
                 return parent;
             } else if (!unified && List.of(fields[1].split(",", -1)).contains("memory")) {
