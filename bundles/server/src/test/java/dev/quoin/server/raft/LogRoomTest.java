@@ -111,7 +111,8 @@ class LogRoomTest {
         first.pending = false;
         room.grant();
         assertThat(proposed()).containsExactly(LARGE, 100, LARGE + 1);
-        raft.term++;
+        long next = raft.term + 1;
+        raft.term = next;
         room.grant();
         assertThat(proposed()).endsWith(LARGE + 2);
     }
