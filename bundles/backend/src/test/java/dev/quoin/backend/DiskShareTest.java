@@ -167,6 +167,29 @@ class DiskShareTest extends ThreeEngines {
         }
     }
 
+    /** An engine such as LMDB reuses the space that an ended read has kept, and never returns it. */
+    @Test
+    void filesThatAnEarlierReadLeftAboveTheShareEndAReadOnlyWhenTheyGrow() throws Exception {
+        growTo(365);
+        try (BackendSnapshot pinned = store.pin()) {
+            writeMebibytes(20);
+            assertReadable(pinned);
+
+            growTo(366);
+
+            assertEnded(pinned, "may take only");
+        }
+    }
+
+    @Test
+    void aSwitchOfABusyStoreGetsRidOfFilesThatAreAboveTheShare() throws Exception {
+        growTo(365);
+
+        switchThatWaitsAfter(() -> writeMebibytes(48)).await();
+
+        assertThat(store.engine()).isEqualTo("other");
+    }
+
     @Test
     void theReadsOfAStartAreNeverEnded() throws Exception {
         store.close();
@@ -232,7 +255,10 @@ class DiskShareTest extends ThreeEngines {
     @Test
     void aSwitchIsCanceledWhenItsQueueExceedsTheShare() throws Exception {
         growTo(350);
-        StoreMove move = switchThatWaitsAfter(() -> writeMebibytes(48));
+        StoreMove move = switchThatWaitsAfter(() -> {
+            growTo(351);
+            writeMebibytes(48);
+        });
 
         assertThatThrownBy(move::await).hasMessageContaining("old data on the disk");
         Transactions.awaitFiles(root, "active", "xodus-1");

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
  * has less than {@link #FREE_BYTES_MIN} free. Time does not count, so a reader of a quiet store may be as slow as it likes. A pin
  * on a store that a migration has replaced costs all of that store, and is ended only for lack of free space.
  *
+ * <p>An engine may reuse space and never return it. So until the files grow during a pin, only what is in use and what the pin keeps
+ * count against the share. Otherwise one ended read would end all later ones, and the defragmentation too.
+ *
  * <p>One thread calls {@link #check}, and any thread may call the other methods.
  */
 public final class Pins {
@@ -93,15 +96,15 @@ public final class Pins {
     public boolean check() {
         Usage now = usage.get();
         long share = share(quotaBytes.getAsLong(), now.total());
-        long files = now.onDisk();
+        long ownFiles = 0;
         boolean anyCostly = false;
         for (Pin pin : open) {
-            files += pin.measure(now);
+            ownFiles += pin.measure(now);
             anyCostly |= pin.isCostly();
         }
         long free = anyCostly ? freeBytes.getAsLong() : Long.MAX_VALUE;
         for (Pin pin : open) {
-            pin.judge(pin.store.equals(now.store()) ? share : Long.MAX_VALUE, files, free);
+            pin.judge(pin.store.equals(now.store()) ? share : Long.MAX_VALUE, pin.storeBytes + ownFiles, free);
         }
         boolean reclaims = costlyClosed;
         if (reclaims) {
@@ -124,6 +127,11 @@ public final class Pins {
         /** From the start alone, each pin could add its cost to what an earlier one had kept. */
         private long lowestUnused = atStart.unused();
 
+        private long lowestOnDisk = atStart.onDisk();
+
+        /** What counts of the store's files against the share. */
+        private long storeBytes;
+
         private volatile long cost;
         private volatile boolean pressed;
         private int checks;
@@ -144,12 +152,14 @@ public final class Pins {
             return cost > COST_BYTES_MIN;
         }
 
-        /** Updates the cost, and returns the size of the pin's own files. */
+        /** Updates the cost and {@link #storeBytes}, and returns the size of the pin's own files. */
         private long measure(Usage now) {
             long own = ownBytes.getAsLong();
             lowestUnused = Math.min(lowestUnused, now.unused());
             long written = Math.min(now.written() - atStart.written(), now.unused());
             long kept = Math.max(now.unused() - lowestUnused, written);
+            lowestOnDisk = Math.min(lowestOnDisk, now.onDisk());
+            storeBytes = now.onDisk() > lowestOnDisk ? now.onDisk() : Math.min(now.onDisk(), now.inUse() + kept);
             cost = own + (store.equals(now.store()) ? kept : atStart.onDisk());
             return own;
         }

@@ -45,7 +45,7 @@ public interface Health {
     /** Which entries that this member acknowledged its log lacks, or the empty string. */
     String missingEntries();
 
-    /** Why the member cannot save the snapshot that it needs to catch up, or the empty string. */
+    /** Why the member cannot save the snapshot that it needs, or another does not catch up by its snapshots; else the empty string. */
     String snapshotProblem();
 
     /** How the data differs from other members', or the empty string. */
