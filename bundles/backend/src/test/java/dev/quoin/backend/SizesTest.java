@@ -12,6 +12,7 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.backend.checksum.RecordChecksum;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.Pairs;
 import java.nio.channels.Channels;
@@ -69,6 +70,63 @@ class SizesTest extends ThreeEngines {
             assertThat(pinned.get(Bucket.LOCAL, RECORD)).isNull();
         }
         store.close();
+    }
+
+    @Test
+    void theTotalSizeKeepsWhatIsWrittenDuringOneCompaction() throws Exception {
+        try (StateStore store = active(new LocalDisk(), "").open(root)) {
+            writeAndSchedule(store, 1);
+            writeAndSchedule(store, 0);
+            long highest = store.sizeInUse();
+
+            finish(store, 1);
+
+            assertThat(store.sizeInUse()).isLessThan(highest);
+            assertThat(store.totalSize()).isEqualTo(highest);
+        }
+    }
+
+    @Test
+    void theTotalSizeForgetsWhatLaggingCompactionsHadNotDeletedYet() throws Exception {
+        try (StateStore store = active(new LocalDisk(), "").open(root)) {
+            writeAndSchedule(store, 1);
+            long before = store.totalSize();
+            for (int revision = 2; revision <= 10; revision++) {
+                writeAndSchedule(store, revision);
+            }
+            assertThat(store.totalSize()).isEqualTo(store.sizeInUse());
+
+            finish(store, 1);
+            finish(store, 10);
+            assertThat(store.totalSize()).isEqualTo(before);
+
+            writeAndSchedule(store, 0);
+            writeAndSchedule(store, 12);
+            long highest = store.sizeInUse();
+            finish(store, 12);
+            assertThat(store.totalSize()).as("after the lag").isEqualTo(highest).isGreaterThan(before);
+        }
+    }
+
+    /** Appends a revision, and schedules a compaction unless that is 0. */
+    private void writeAndSchedule(StateStore store, long compaction) throws BackendException {
+        StoreTxn txn = store.begin();
+        txn.append(Bucket.KEY, revision(++lastRevision), new byte[1_000]);
+        if (compaction > 0) {
+            txn.put(Bucket.META, StoreSchema.SCHEDULED_COMPACTION.getBytes(UTF_8), revision(compaction));
+        }
+        txn.end();
+        store.commit(Durability.BUFFERED);
+    }
+
+    private static void finish(StateStore store, long compaction) throws BackendException {
+        StoreTxn txn = store.begin();
+        for (long deleted = 1; deleted <= compaction; deleted++) {
+            txn.delete(Bucket.KEY, revision(deleted));
+        }
+        txn.put(Bucket.META, StoreSchema.FINISHED_COMPACTION.getBytes(UTF_8), revision(compaction));
+        txn.end();
+        store.commit(Durability.BUFFERED);
     }
 
     private void write(StateStore store, Random random) throws BackendException {

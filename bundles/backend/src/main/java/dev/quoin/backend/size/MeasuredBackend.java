@@ -21,12 +21,14 @@ public final class MeasuredBackend extends ForwardingBackend {
 
     private SizeRecord record;
     private Inventory inventory;
+    private CompactionLag lag;
     private volatile Sizes sizes;
 
-    private MeasuredBackend(Backend engine, SizeRecord record, Inventory inventory, Sizes sizes) {
+    private MeasuredBackend(Backend engine, SizeRecord record, Inventory inventory, CompactionLag lag, Sizes sizes) {
         super(engine);
         this.record = record;
         this.inventory = inventory;
+        this.lag = lag;
         this.sizes = sizes;
     }
 
@@ -65,7 +67,8 @@ public final class MeasuredBackend extends ForwardingBackend {
             if (difference.isPresent()) {
                 throw lost(difference.get());
             }
-            return new MeasuredBackend(engine, record, found, new Sizes(inUse, Math.max(inUse, record.total)));
+            return new MeasuredBackend(
+                    engine, record, found, CompactionLag.of(state), new Sizes(inUse, Math.max(inUse, record.total)));
         }
     }
 
@@ -98,6 +101,7 @@ public final class MeasuredBackend extends ForwardingBackend {
             engine.apply(measured, durability);
             record = measured.recordAfter;
             inventory = measured.inventoryAfter;
+            lag = measured.lagAfter;
             sizes = measured.sizesAfter;
         }
     }
@@ -118,6 +122,7 @@ public final class MeasuredBackend extends ForwardingBackend {
         private final BackendSnapshot before;
         private SizeRecord recordAfter = record;
         private Inventory inventoryAfter = inventory;
+        private CompactionLag lagAfter = lag;
         private Sizes sizesAfter = sizes;
 
         MeasuredBatch(WriteBatch batch, BackendSnapshot before) {
@@ -134,7 +139,8 @@ public final class MeasuredBackend extends ForwardingBackend {
         public void replay(Visitor out) throws BackendException {
             Tally tally = new Tally(before, out);
             batch.replay(tally);
-            sizesAfter = sizes.with(tally.inUse);
+            lagAfter = lag.next(tally.compactions, sizes.total());
+            sizesAfter = new Sizes(tally.inUse, Math.max(tally.inUse, lag.lasting(sizes.total())));
             byte[] last = tally.revisions == 0 ? new byte[0] : tally.lastRevision.clone();
             recordAfter = new SizeRecord(sizesAfter.total(), tally.revisionBytes, tally.revisions, last);
             inventoryAfter = tally.held;
@@ -148,6 +154,7 @@ public final class MeasuredBackend extends ForwardingBackend {
         private final BackendSnapshot before;
         private final WriteBatch.Visitor out;
         private final Inventory held = inventory.next();
+        private CompactionLag compactions = lag;
         private long inUse = sizes.inUse();
         private long revisionBytes = record.revisionBytes;
         private long revisions = record.revisions;
@@ -185,6 +192,9 @@ public final class MeasuredBackend extends ForwardingBackend {
         private void added(Bucket bucket, byte[] key, byte[] value) {
             if (bucket.inImages()) {
                 change(bucket, 1, SizeRecord.bytes(key, value.length));
+            }
+            if (bucket == Bucket.META) {
+                compactions = compactions.with(key, value);
             }
             if (bucket == Bucket.KEY && Arrays.compareUnsigned(key, lastRevision) >= 0) {
                 lastRevision = key;

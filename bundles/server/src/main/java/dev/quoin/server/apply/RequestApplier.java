@@ -27,6 +27,7 @@ import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ public final class RequestApplier {
 
     /** Whether a client of this member waits for the entry that is being applied. */
     private boolean awaited;
+
+    /** Completes when the last compaction has deleted its records. */
+    private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
     public RequestApplier(Supplier<MvccStore> store, Alarms alarms, Quota quota, Headers headers, TxnApplier txns) {
         this.store = store;
@@ -116,7 +120,7 @@ public final class RequestApplier {
     private Outcome put(StoreTxn storeTxn, PutRequest request) throws MemberException, BackendException {
         refuseWhenCorrupt();
         refuseWhenFull();
-        boolean admitted = quota.admits(request);
+        boolean admitted = awaitsCompaction() || quota.admits(request);
         if (request.getLease() != 0 && store.get().lessor().lookup(request.getLease()) == null) {
             return Outcome.failed(EtcdError.LEASE_NOT_FOUND);
         }
@@ -131,7 +135,7 @@ public final class RequestApplier {
         if (quota.cost(request) > 0) {
             refuseWhenFull();
         }
-        boolean admitted = quota.admits(request);
+        boolean admitted = awaitsCompaction() || quota.admits(request);
         Outcome outcome = Outcome.of(txns.apply(storeTxn, request, awaited));
         return admitted ? outcome : outcome.beyondQuota();
     }
@@ -147,6 +151,7 @@ public final class RequestApplier {
             throws MemberException, CompactedException, FutureRevisionException {
         refuseWhenCorrupt();
         CompletionStage<Void> physical = store.get().compact(txn, request.getRevision());
+        compaction = physical.toCompletableFuture();
         CompactionResponse response = CompactionResponse.newBuilder()
                 .setHeader(headers.at(store.get().revision()))
                 .build();
@@ -156,7 +161,7 @@ public final class RequestApplier {
     private Outcome grant(StoreTxn txn, LeaseGrantRequest request) throws MemberException {
         refuseWhenCorrupt();
         refuseWhenFull();
-        boolean admitted = quota.admitsLease();
+        boolean admitted = awaitsCompaction() || quota.admitsLease();
         Lease lease;
         try {
             lease = store.get().lessor().grant(txn, request.getID(), request.getTTL());
@@ -192,6 +197,14 @@ public final class RequestApplier {
         return Outcome.of(LeaseCheckpointResponse.newBuilder()
                 .setHeader(headers.at(store.get().revision()))
                 .build());
+    }
+
+    /**
+     * Whether the quota is not checked for this entry. The member that proposed it has done so. This one may be catching up, and
+     * then still holds records that the others had deleted by that time.
+     */
+    private boolean awaitsCompaction() {
+        return !awaited && !compaction.isDone();
     }
 
     private void refuseWhenFull() throws MemberException {

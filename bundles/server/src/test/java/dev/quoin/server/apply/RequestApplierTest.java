@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.ManualClock;
+import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
@@ -14,6 +15,7 @@ import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.fixture.KeyValueState;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class RequestApplierTest {
@@ -42,6 +44,34 @@ class RequestApplierTest {
                 assertThat(outcome.overQuota()).isTrue();
             }
             assertThat(state.keyValues.revision()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void raisesNoAlarmForAnotherMembersWriteWhileACompactionHasRecordsToDelete() throws Exception {
+        InternalRaftRequest put = InternalRaftRequest.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+                .build();
+        InternalRaftRequest compaction = InternalRaftRequest.newBuilder()
+                .setCompaction(CompactionRequest.newBuilder().setRevision(2))
+                .build();
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            RequestApplier applier = applier(state);
+            StoreTxn txn = state.store.begin();
+            assertThat(applier.apply(txn, put, false).overQuota()).isTrue();
+            Outcome compacted;
+            // The compaction needs this lock to write to the store.
+            synchronized (state.store) {
+                compacted = applier.apply(txn, compaction, false);
+                assertThat(applier.apply(txn, put, false).overQuota()).isFalse();
+                assertThat(applier.apply(txn, put, true).overQuota()).isTrue();
+            }
+            txn.end();
+
+            Objects.requireNonNull(compacted.physical()).toCompletableFuture().join();
+            txn = state.store.begin();
+            assertThat(applier.apply(txn, put, false).overQuota()).isTrue();
+            txn.end();
         }
     }
 

@@ -97,6 +97,11 @@ class SmallDiskTest {
                 put(client, "last");
                 cluster.promote(learner, leader);
                 assertThat(cluster.hash()).isNotEmpty();
+
+                // The learner has applied the log faster than it could compact, which must not cost the cluster its
+                // writes.
+                round(client);
+                assertThat(leader.wholeLog()).doesNotContain("NOSPACE");
             }
         }
     }
