@@ -65,8 +65,8 @@ public interface StateStore extends AutoCloseable {
     long sizeInUse();
 
     /**
-     * Returns the highest {@link #sizeInUse()} since the store was created or last rewritten. The storage quota applies
-     * to this size. Any thread may call this method.
+     * Returns the highest {@link #sizeInUse()} since the store was created or last rewritten. What lagging compactions
+     * had not deleted yet counts only until they have finished. The storage quota applies to this size. Any thread may call this method.
      */
     long totalSize();
 
