@@ -48,11 +48,9 @@ public enum MemoryShare {
     HELD_LOG(Place.WITHIN_OTHERS, mib(2), heap -> heap / 8),
     /** The log that a starting member keeps of what it has read. Clients hold nothing yet. */
     REPLAY(Place.WITHIN_OTHERS, mib(3), heap -> min(mib(32), heap / 16) * 3 / 2),
-    /** Large proposals of followers that wait at the leader. */
-    FORWARDED(Place.HEAP, kib(3_200), heap -> mib(16)),
-    /** Large messages of other members that wait for Raft's thread. */
-    INBOX(Place.HEAP, kib(1_600), heap -> min(mib(128), heap / 8)),
-    /** Small proposals and messages: half of it beside {@link #FORWARDED}, and half beside {@link #INBOX}. */
+    /** Messages of other members that wait for Raft's thread, and proposals of followers that wait for {@link #LOG}. */
+    INBOX(Place.HEAP, kib(4_800), heap -> min(mib(128), heap / 8) + mib(16)),
+    /** A reserve for the small messages of {@link #INBOX}: half of it for each of the two waits. */
     SMALL_MESSAGES(Place.HEAP, kib(256), heap -> mib(16)),
     /** An estimate of the buffer in which a message of another member is put together. */
     PEER_FRAME(Place.HEAP, kib(1_600), heap -> kib(1_600)),

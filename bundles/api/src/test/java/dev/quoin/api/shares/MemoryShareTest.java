@@ -32,9 +32,8 @@ class MemoryShareTest {
 
     @Test
     void whatHoldsEntriesHasRoomForTheLargestOne() {
-        for (MemoryShare share : new MemoryShare[] {
-            MemoryShare.LOG, MemoryShare.FORWARDED, MemoryShare.INBOX, MemoryShare.PEER_QUEUE, MemoryShare.BATCHES
-        }) {
+        for (MemoryShare share :
+                new MemoryShare[] {MemoryShare.LOG, MemoryShare.INBOX, MemoryShare.PEER_QUEUE, MemoryShare.BATCHES}) {
             assertThat(share.bytesOf(HEAP)).as("%s", share).isGreaterThan(MemoryShare.LARGEST_ENTRY_BYTES);
         }
     }

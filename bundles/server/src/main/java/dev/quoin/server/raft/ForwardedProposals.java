@@ -7,9 +7,10 @@ import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.shares.MemoryShare;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Proposals that followers have forwarded. Raft silently drops those that arrive during a leadership transfer, and
@@ -20,11 +21,6 @@ final class ForwardedProposals {
 
     /** The most messages that are held; further ones are dropped. */
     static final int HELD_MAX = 4_096;
-
-    /** The most bytes of large proposals that are held. */
-    static final long HELD_BYTES_MAX = MemoryShare.FORWARDED.bytes();
-
-    private static final long SMALL_BYTES_MAX = MemoryShare.SMALL_MESSAGES.bytes() / 2;
 
     /** For how many election time-outs a proposal is held: one for a leadership transfer, and one for the election. */
     private static final int HELD_TIMEOUTS = 2;
@@ -44,23 +40,23 @@ final class ForwardedProposals {
                     + (data.size() - 1L) * EntryBlocks.ENTRY_OVERHEAD_BYTES;
             this.tick = tick;
         }
-
-        boolean isSmall() {
-            return bytes <= LogRoom.SMALL_ENTRY_BYTES;
-        }
     }
 
     private final Raft raft;
     private final LogRoom room;
     private final long heldTicksMax;
-    private final Set<Held> held = new LinkedHashSet<>();
-    private long largeBytes;
-    private long smallBytes;
+    private final MessageRoom shared;
+    private final MessageRoom reserve = new MessageRoom(MemoryShare.SMALL_MESSAGES.bytes() / 2);
+
+    /** In the order of their arrival, each with the room that it takes. */
+    private final Map<Held, MessageRoom> held = new LinkedHashMap<>();
+
     private long ticks;
 
-    ForwardedProposals(Raft raft, LogRoom room, int electionTicks) {
+    ForwardedProposals(Raft raft, LogRoom room, MessageRoom shared, int electionTicks) {
         this.raft = raft;
         this.room = room;
+        this.shared = shared;
         this.heldTicksMax = (long) HELD_TIMEOUTS * electionTicks;
     }
 
@@ -80,14 +76,11 @@ final class ForwardedProposals {
     }
 
     private boolean hold(Held next) {
-        boolean fits = next.isSmall()
-                ? smallBytes + next.bytes <= SMALL_BYTES_MAX
-                : largeBytes == 0 || largeBytes + next.bytes <= HELD_BYTES_MAX;
-        if (fits && held.size() < HELD_MAX) {
-            count(next, next.bytes);
-            return held.add(next);
+        MessageRoom taken = held.size() < HELD_MAX ? shared.take(next.bytes, reserve) : null;
+        if (taken != null) {
+            held.put(next, taken);
         }
-        return false;
+        return taken != null;
     }
 
     private void awaitRoom(Held one) {
@@ -103,13 +96,17 @@ final class ForwardedProposals {
     /** Drops expired proposals and retries the others, because Raft may have abandoned the transfer. */
     void tick() {
         ticks++;
-        held.stream().takeWhile(one -> ticks - one.tick > heldTicksMax).toList().forEach(this::release);
+        held.keySet().stream()
+                .takeWhile(one -> ticks - one.tick > heldTicksMax)
+                .toList()
+                .forEach(this::release);
         again();
     }
 
     /** Proposes again, in order, the entries that Raft has dropped, until it drops one again. */
     void again() {
-        for (Held one : held.stream().filter(each -> !each.waitsForRoom).toList()) {
+        for (Held one :
+                held.keySet().stream().filter(each -> !each.waitsForRoom).toList()) {
             if (!room.admits(one.bytes)) {
                 awaitRoom(one);
             } else if (proposed(one)) {
@@ -121,17 +118,8 @@ final class ForwardedProposals {
     }
 
     private void release(Held one) {
-        held.remove(one);
-        count(one, -one.bytes);
+        Objects.requireNonNull(held.remove(one)).release(one.bytes);
         one.data = List.of();
-    }
-
-    private void count(Held one, long bytes) {
-        if (one.isSmall()) {
-            smallBytes += bytes;
-        } else {
-            largeBytes += bytes;
-        }
     }
 
     private boolean proposed(Held one) {

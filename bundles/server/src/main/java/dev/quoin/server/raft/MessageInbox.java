@@ -5,7 +5,6 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -16,34 +15,29 @@ import java.util.function.Consumer;
 final class MessageInbox {
 
     private static final int WAITING_MAX = 4_096;
-    static final long WAITING_BYTES_MAX = MemoryShare.INBOX.bytes();
-    private static final long SMALL_BYTES_MAX = MemoryShare.SMALL_MESSAGES.bytes() / 2;
 
     private final SerialExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicLong largeBytes = new AtomicLong();
-    private final AtomicLong smallBytes = new AtomicLong();
+    private final MessageRoom shared;
+    private final MessageRoom reserve = new MessageRoom(MemoryShare.SMALL_MESSAGES.bytes() / 2);
 
-    MessageInbox(SerialExecutor executor) {
+    MessageInbox(SerialExecutor executor, MessageRoom shared) {
         this.executor = executor;
+        this.shared = shared;
     }
 
     /** Queues a message for {@code step}; false if it was dropped. Any thread. */
     boolean take(Message message, Consumer<Message> step) {
         long bytes = bytes(message);
         int most = sentAgain(message) ? WAITING_MAX : 2 * WAITING_MAX;
-        boolean small = bytes <= LogRoom.SMALL_ENTRY_BYTES;
-        AtomicLong waitingBytes = small ? smallBytes : largeBytes;
-        long before = waitingBytes.get();
-        boolean fits = bytes == 0 || before == 0 || before + bytes <= (small ? SMALL_BYTES_MAX : WAITING_BYTES_MAX);
-        if (waiting.get() >= most || !fits) {
+        MessageRoom room = waiting.get() < most ? shared.take(bytes, reserve) : null;
+        if (room == null) {
             return false;
         }
         waiting.incrementAndGet();
-        waitingBytes.addAndGet(bytes);
         executor.submit(() -> {
             waiting.decrementAndGet();
-            waitingBytes.addAndGet(-bytes);
+            room.release(bytes);
             step.accept(message);
         });
         return true;

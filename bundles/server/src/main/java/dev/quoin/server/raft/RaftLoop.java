@@ -9,6 +9,7 @@ import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.io.IOException;
@@ -68,7 +69,8 @@ public final class RaftLoop {
         this.executor = executors.serial("quoin-raft", this::work);
         this.source = source;
         source.afterRead(() -> executor.submit(raft::tellCommit));
-        this.inbox = new MessageInbox(executor);
+        MessageRoom messages = new MessageRoom(MemoryShare.INBOX.bytes());
+        this.inbox = new MessageInbox(executor, messages);
         this.unapplied = new UnappliedLog(raft, id, source.unappliedBytesMax(), applyLoop, source.uncommitted());
         this.room = new LogRoom(raft, id, source.unappliedBytesMax(), unapplied::bytes);
         applyLoop.afterApply(() -> {
@@ -76,7 +78,7 @@ public final class RaftLoop {
                 executor.submit(() -> {});
             }
         });
-        this.forwarded = new ForwardedProposals(raft, room, settings.electionTicks());
+        this.forwarded = new ForwardedProposals(raft, room, messages, settings.electionTicks());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
         this.departedLeader = new DepartedLeader(id, settings.electionTicks());

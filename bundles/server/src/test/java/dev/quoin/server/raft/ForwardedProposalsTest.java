@@ -19,11 +19,13 @@ class ForwardedProposalsTest {
 
     private static final int ELECTION_TICKS = 50;
     private static final long SHARE = 1 << 20;
+    private static final int HELD_MEBIBYTES = 4;
 
     private final ScriptedRaft raft = new ScriptedRaft();
     private boolean hasRoom = true;
     private final LogRoom room = new LogRoom(raft, 1, SHARE, () -> hasRoom ? 0 : SHARE - 1_000);
-    private final ForwardedProposals forwarded = new ForwardedProposals(raft, room, ELECTION_TICKS);
+    private final ForwardedProposals forwarded =
+            new ForwardedProposals(raft, room, new MessageRoom(HELD_MEBIBYTES << 20), ELECTION_TICKS);
 
     @BeforeEach
     void lead() {
@@ -93,7 +95,7 @@ class ForwardedProposalsTest {
     @Test
     void keepsBoundedBytesAndHasRoomAgainWhenTheyAreGone() {
         String mebibyte = "m".repeat(1 << 20);
-        int fit = (int) (ForwardedProposals.HELD_BYTES_MAX >> 20);
+        int fit = HELD_MEBIBYTES;
         for (int round = 1; round <= 2; round++) {
             raft.dropping = true;
             for (int i = 0; i <= fit; i++) {

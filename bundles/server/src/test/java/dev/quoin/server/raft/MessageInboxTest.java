@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 
 class MessageInboxTest {
     private static final int WAITING_MAX = 4_096;
-    private static final int MEBIBYTES_MAX = (int) (MessageInbox.WAITING_BYTES_MAX >> 20);
+    private static final int MEBIBYTES_MAX = 4;
     private static final Message BEAT = Message.of(MessageType.HEARTBEAT, 1, 2, 5);
     private static final Message VOTE = Message.of(MessageType.VOTE, 1, 2, 5);
     /** All of them share the array. */
     private static final Entry MEBIBYTE = new Entry(EntryType.NORMAL, 5, 1, new byte[1 << 20]);
 
     private final BusyExecutor executor = new BusyExecutor();
-    private final MessageInbox inbox = new MessageInbox(executor);
+    private final MessageInbox inbox = new MessageInbox(executor, new MessageRoom(MEBIBYTES_MAX << 20));
 
     @Test
     void whatIsSentAgainAnywayIsPassedOverWhereTooManyWait() {
