@@ -85,7 +85,7 @@ final class SlowLinks {
             }
             Machine leader = world.leader();
             if (leader != null) {
-                long rate = 20 + random.nextInt(16 << random.nextInt(RATE_BITS));
+                long rate = 20L + random.nextInt(16 << random.nextInt(RATE_BITS));
                 List<Machine> others = random.nextBoolean() ? world.machines() : List.of(world.anyInService(random));
                 others.forEach(other -> limit(leader, other, rate));
             }
