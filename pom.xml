@@ -113,7 +113,9 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-05T07:55:15Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- For what runs in Karaf, because Karaf 4.4 does not start on Java 25: see the profile bundles. -->
+    <karaf.release>17</karaf.release>
 
     <!--
       What goes into a module's jar: its classes, the classes that it embeds, and the manifest. It is apart from target/classes,
@@ -123,11 +125,9 @@
     <keep.jars>false</keep.jars>
 
     <!-- The linters run with -Dlint. -->
-    <lint.warnings>all,-processing</lint.warnings>
+    <lint.warnings>all,-processing,-this-escape,-dangling-doc-comments</lint.warnings>
     <!-- A regular expression for the test sources that Error Prone need not check again; itests/verify sets it. -->
     <lint.checked-tests>none</lint.checked-tests>
-    <!-- OFF where the compiler does not show it type annotations; itests/verify knows which do. -->
-    <nullaway>ERROR</nullaway>
 
     <!-- Most tests are over before the JVM's second compiler helps: without it they take half of the processor time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
@@ -157,27 +157,27 @@
     <protobuf.version>4.37.1</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <xodus.version>2.0.1</xodus.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <kotlin-logging.version>1.7.9</kotlin-logging.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <kotlin-logging.version>3.0.5</kotlin-logging.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <!-- With 2.5.252, PowerLossTest and MvStoreFaultyDiskTest lose committed writes. -->
     <h2.version>2.4.240</h2.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.15.0</gson.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bytes.version>1.6.1</bytes.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <jackson.version>2.23.1</jackson.version>
-    <asm.version>9.11</asm.version>
+    <asm.version>9.11.1</asm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.13.4</nullaway.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.90.0</palantir.version>
 
     <!-- The oldest versions that the client supports, as its manual says. rpc is generated and compiled with them. -->
@@ -185,15 +185,15 @@
     <protobuf.oldest>4.33.0</protobuf.oldest>
 
     <!-- OSGi -->
-    <felix.framework.version>7.0.5</felix.framework.version>
-    <felix.scr.version>2.2.18</felix.scr.version>
+    <felix.framework.version>8.1.0</felix.framework.version>
+    <felix.scr.version>2.3.0</felix.scr.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.framework.version>1.10.0</osgi.framework.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <osgi.log.version>1.5.0</osgi.log.version>
     <osgi.metatype.version>1.4.1</osgi.metatype.version>
-    <bnd.version>7.3.0</bnd.version>
-    <cm-json.version>2.0.6</cm-json.version>
+    <bnd.version>7.5.0</bnd.version>
+    <cm-json.version>2.0.8</cm-json.version>
     <parsson.version>1.1.9</parsson.version>
     <!-- That of Karaf, which then installs no second one. -->
     <converter.version>1.0.14</converter.version>
@@ -203,9 +203,10 @@
     <pax.exam.version>4.14.0</pax.exam.version>
 
     <!-- tests -->
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
+    <junit.oldest>5.14.5</junit.oldest>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.9.3</jqwik.version>
+    <jqwik.version>1.10.1</jqwik.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
   </properties>
@@ -457,7 +458,7 @@
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.configadmin</artifactId>
-        <version>1.9.26</version>
+        <version>1.10.0</version>
       </dependency>
 
       <!-- tests -->
@@ -549,19 +550,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
@@ -570,7 +571,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
           <executions>
             <!-- The bundles that embed libraries give it a phase: see distribution/licenses. -->
             <execution>
@@ -620,7 +621,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <systemPropertyVariables>
               <test.plain>${test.plain}</test.plain>
@@ -639,12 +640,35 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -771,7 +795,7 @@ floor = $<if;$<ours>;===;==>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <release>${maven.compiler.release}</release>
           <parameters>true</parameters>
@@ -783,7 +807,7 @@ floor = $<if;$<ours>;===;==>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>default-test</id>
@@ -805,7 +829,7 @@ floor = $<if;$<ours>;===;==>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <classesDirectory>${bundle.directory}</classesDirectory>
           <skipIfEmpty>false</skipIfEmpty>
@@ -817,7 +841,7 @@ floor = $<if;$<ours>;===;==>
       </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -833,7 +857,7 @@ floor = $<if;$<ours>;===;==>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -847,6 +871,18 @@ floor = $<if;$<ours>;===;==>
   </build>
 
   <profiles>
+    <!-- Active for the modules in bundles/. -->
+    <profile>
+      <id>bundles</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../api/bnd.bnd</exists>
+        </file>
+      </activation>
+      <properties>
+        <maven.compiler.release>${karaf.release}</maven.compiler.release>
+      </properties>
+    </profile>
     <!-- -Dci: also the tests that need other programs, or more time than a plain build has. -->
     <profile>
       <id>ci</id>
@@ -978,25 +1014,6 @@ floor = $<if;$<ours>;===;==>
         </plugins>
       </build>
     </profile>
-    <!-- Warnings that the compiler of Java 17 does not have. -->
-    <profile>
-      <id>java-21</id>
-      <activation>
-        <jdk>[21,23)</jdk>
-      </activation>
-      <properties>
-        <lint.warnings>all,-processing,-this-escape</lint.warnings>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-23</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <lint.warnings>all,-processing,-this-escape,-dangling-doc-comments</lint.warnings>
-      </properties>
-    </profile>
     <profile>
       <id>lint</id>
       <activation>
@@ -1016,7 +1033,7 @@ floor = $<if;$<ours>;===;==>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:${nullaway} -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -372,7 +372,7 @@
                 <artifactItem>
                   <groupId>org.apache.felix</groupId>
                   <artifactId>org.apache.felix.fileinstall</artifactId>
-                  <version>3.7.4</version>
+                  <version>3.7.6</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.osgi</groupId>

@@ -49,7 +49,7 @@
       <!-- protoc does not remove the classes of a message or file that was deleted. A deletion changes the time of its directory. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <?m2e ignore?>

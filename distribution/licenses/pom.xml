@@ -18,7 +18,7 @@
     <dependency>
       <groupId>org.cyclonedx</groupId>
       <artifactId>cyclonedx-core-java</artifactId>
-      <version>12.2.0</version>
+      <version>13.5.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,6 +14,9 @@
   <description>What every storage engine must pass, for the tests of an engine</description>
 
   <properties>
+    <!-- It is compiled against the oldest JUnit that it supports. -->
+    <junit.version>${junit.oldest}</junit.version>
+    <maven.compiler.release>${karaf.release}</maven.compiler.release>
     <bnd.skip>true</bnd.skip>
   </properties>
 

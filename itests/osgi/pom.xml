@@ -13,6 +13,7 @@
   <description>The bundles of the features in a running framework: started in any order, stopped, started again</description>
 
   <properties>
+    <maven.compiler.release>${karaf.release}</maven.compiler.release>
     <test.phase>integration-test</test.phase>
     <groups>${smoke.groups}</groups>
     <without.equinox>true</without.equinox>

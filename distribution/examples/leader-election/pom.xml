@@ -13,6 +13,7 @@
   <description>An example: a component that is active on one member of a cluster, with a fencing token</description>
 
   <properties>
+    <maven.compiler.release>${karaf.release}</maven.compiler.release>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -14,6 +14,7 @@
   <description>Quoin as one Pax Exam option, in Felix, Equinox or Karaf</description>
 
   <properties>
+    <maven.compiler.release>${karaf.release}</maven.compiler.release>
     <test.phase>integration-test</test.phase>
     <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
   </properties>

@@ -15,6 +15,8 @@
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->
   <properties>
+    <!-- It is compiled against the oldest JUnit that it supports. -->
+    <junit.version>${junit.oldest}</junit.version>
     <test.phase>integration-test</test.phase>
     <jetcd.version>0.8.7</jetcd.version>
   </properties>

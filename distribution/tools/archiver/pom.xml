@@ -16,12 +16,12 @@
   <properties>
     <!-- The distribution waits for these tests, and little else can be built meanwhile. -->
     <forkCount>2</forkCount>
-    <aws.version>2.61.7</aws.version>
-    <azure-blob.version>12.37.2</azure-blob.version>
-    <azure-identity.version>1.19.0</azure-identity.version>
+    <aws.version>2.61.10</aws.version>
+    <azure-blob.version>12.37.3</azure-blob.version>
+    <azure-identity.version>1.19.1</azure-identity.version>
     <google-auth.version>1.61.0</google-auth.version>
     <google-api.version>2.9.4</google-api.version>
-    <google-storage.version>v1-rev20261107-2.9.2</google-storage.version>
+    <google-storage.version>v1-rev20261117-2.9.4</google-storage.version>
     <tink.version>1.24.0</tink.version>
   </properties>
 

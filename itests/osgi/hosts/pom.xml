@@ -16,7 +16,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <configuration>
           <outputDirectory>${project.basedir}</outputDirectory>
           <stripVersion>true</stripVersion>

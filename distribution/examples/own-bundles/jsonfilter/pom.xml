@@ -33,7 +33,7 @@
       <!-- Runs the classes named *IT after the jar is built. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals>

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
-      <version>0.9.3</version>
+      <version>0.10.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -7,7 +7,7 @@
     <bundle start-level="1">mvn:org.osgi/org.osgi.util.function/1.2.0</bundle>
     <bundle start-level="1">mvn:org.osgi/org.osgi.util.promise/1.3.0</bundle>
     <bundle start-level="1">mvn:org.osgi/org.osgi.service.component/${osgi.component.version}</bundle>
-    <bundle start-level="1">mvn:org.apache.felix/org.apache.felix.configadmin/1.9.26</bundle>
+    <bundle start-level="1">mvn:org.apache.felix/org.apache.felix.configadmin/1.10.0</bundle>
     <bundle start-level="1">mvn:org.apache.felix/org.apache.felix.scr/${felix.scr.version}</bundle>
   </feature>
 </features>
