@@ -158,7 +158,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <xodus.version>2.0.1</xodus.version>
     <kotlin.version>2.5.0</kotlin.version>
-    <kotlin-logging.version>3.0.5</kotlin-logging.version>
+    <kotlin-logging.version>1.7.9</kotlin-logging.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <!-- With 2.5.252, PowerLossTest and MvStoreFaultyDiskTest lose committed writes. -->
     <h2.version>2.4.240</h2.version>

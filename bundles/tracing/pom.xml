@@ -14,7 +14,7 @@
   <description>A span for each gRPC call, exported by OTLP; the OpenTelemetry SDK is embedded</description>
 
   <properties>
-    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
   </properties>
 
   <dependencies>
