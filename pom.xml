@@ -876,7 +876,7 @@ floor = $<if;$<ours>;===;==>
       <id>bundles</id>
       <activation>
         <file>
-          <exists>${basedir}/../api/bnd.bnd</exists>
+          <exists>${basedir}/../api/pom.xml</exists>
         </file>
       </activation>
       <properties>
