@@ -19,14 +19,12 @@ import org.apache.karaf.shell.impl.console.SessionFactoryImpl;
 import org.apache.karaf.shell.support.parsing.DefaultParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
 
 /** With the sessions of a real Karaf, and commands as it makes them of Gogo's. */
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafCompletionTest {
     private static final BundleEvent STARTED =
             new BundleEvent(BundleEvent.STARTED, answering(Bundle.class, (method, argument) -> null));
@@ -76,12 +74,12 @@ final class KarafCompletionTest {
         assertThat(listeners).isEmpty();
     }
 
-    /** A type of the framework of which only methods with one argument are called. */
-    private static <T> T answering(Class<T> type, BiFunction<String, Object, @Nullable Object> answer) {
+    /** A type of the framework of which only methods with at most one argument are called. */
+    private static <T> T answering(Class<T> type, BiFunction<String, @Nullable Object, @Nullable Object> answer) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> answer.apply(method.getName(), arguments[0])));
+                (proxy, method, arguments) -> answer.apply(method.getName(), arguments == null ? null : arguments[0])));
     }
 
     private KarafCompletion completion() {
@@ -95,7 +93,11 @@ final class KarafCompletionTest {
 
     private List<String> completed(String line) {
         PrintStream none = new PrintStream(PrintStream.nullOutputStream());
-        try (Session session = karaf.create(new ByteArrayInputStream(new byte[0]), none, none)) {
+        // A session without a parent asks the Security Manager for its user, which fails on Java 25.
+        Session parent = answering(Session.class, (method, argument) -> null);
+        try (Session session = karaf.create(new ByteArrayInputStream(new byte[0]), none, none, parent)) {
+            session.put(Session.SCOPE, "shell:bundle:*");
+            session.put(Session.SUBSHELL, "");
             List<String> candidates = new ArrayList<>();
             new CommandsCompleter(karaf, session)
                     .complete(session, new DefaultParser().parse(session, line, line.length()), candidates);

@@ -2,6 +2,7 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.KarafJava;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +33,8 @@ final class ExamplesTest {
     @MethodSource("containers")
     void aBundleIsTestedWithPaxExam(String container) throws Exception {
         copy("pax-exam");
-        assertThat(new Shell(folder).run(TEST + "-Dquoin.container=" + container))
-                .contains(PASSED);
+        String options = container.equals("karaf") ? KarafJava.paxExamOptions() : "-Dquoin.container=" + container;
+        assertThat(new Shell(folder).run(TEST + options)).contains(PASSED);
     }
 
     /** The version of the project's junit-jupiter, and where it stands relative to quoin-junit. */

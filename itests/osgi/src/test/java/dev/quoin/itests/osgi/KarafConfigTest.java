@@ -21,12 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The feature {@code cluster-config} beside an operator who uses Karaf's own commands and files. */
 @Tag("long")
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafConfigTest {
     private static final String FORCE = ", ':configurator:policy': 'force'";
 

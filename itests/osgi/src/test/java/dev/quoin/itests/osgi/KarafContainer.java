@@ -1,5 +1,6 @@
 package dev.quoin.itests.osgi;
 
+import dev.quoin.itests.support.KarafJava;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class KarafContainer implements AutoCloseable {
         ProcessBuilder karaf = new ProcessBuilder(home.resolve("bin/karaf").toString(), "daemon")
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve("output.txt").toFile());
-        karaf.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        karaf.environment().put("JAVA_HOME", KarafJava.home().toString());
         karaf.environment().put("EXTRA_JAVA_OPTS", JVM);
         process = karaf.start();
     }
@@ -126,7 +127,7 @@ final class KarafContainer implements AutoCloseable {
                         "1",
                         commands)
                 .redirectErrorStream(true);
-        client.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        client.environment().put("JAVA_HOME", KarafJava.home().toString());
         client.environment().put("EXTRA_JAVA_OPTS", JVM);
         Process running = client.redirectOutput(output.toFile()).start();
         try {

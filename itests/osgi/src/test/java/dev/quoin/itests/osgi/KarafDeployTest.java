@@ -15,13 +15,11 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quoin deploy} to a member whose bundles Karaf manages. */
 @Tag("felix")
 @Tag("long")
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafDeployTest {
     private static final String SECRET = "MARKED-SECRET-";
 

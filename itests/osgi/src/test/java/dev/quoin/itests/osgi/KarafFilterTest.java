@@ -12,13 +12,11 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The request filter of {@code limits} under Karaf's own commands. */
 @Tag("felix")
 @Tag("long")
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafFilterTest {
     private static final String LIMITS = " dev.quoin.limits";
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Quoin and the application of a Karaf that is in use leave each other alone, whichever is installed first. */
 @Tag("felix")
 @Tag("long")
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "Camel uses Netty's native transport")
 final class KarafHostTest {
     private static final Path KAR = Path.of(System.getProperty("quoin.kar")).normalize();

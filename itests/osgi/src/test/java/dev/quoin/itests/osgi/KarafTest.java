@@ -20,14 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member's life in Karaf, in one container, because its start takes longer than all the rest. */
 @Tag("felix")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 @Tag("smoke")
 final class KarafTest {
     private final int port = Ports.free();
@@ -46,8 +44,10 @@ final class KarafTest {
 
     @AfterAll
     void stop() throws Exception {
-        client.close();
-        karaf.close();
+        if (karaf != null) {
+            client.close();
+            karaf.close();
+        }
     }
 
     @Test

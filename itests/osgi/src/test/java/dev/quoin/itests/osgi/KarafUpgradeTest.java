@@ -18,13 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From the last release to this one and back, in each of the orders that Karaf's users take. */
 @Tag("felix")
 @Tag("long")
-@EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
 final class KarafUpgradeTest {
     private static final String OLD = LastRelease.VERSION;
     private static final Path OLD_KAR = LastRelease.home().resolve("quoin.kar");

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example bundles of the last release run as that release built them, in the distribution and in Karaf. */
@@ -66,7 +65,6 @@ final class ReleasedBundlesTest {
 
     @Test
     @Tag("long")
-    @EnabledForJreRange(maxVersion = 22, disabledReason = "the shell of Karaf 4.4 needs the Security Manager")
     void inKaraf(@TempDir Path directory) throws Exception {
         int port = Ports.free();
         KarafContainer first = KarafContainer.unpacked(directory);

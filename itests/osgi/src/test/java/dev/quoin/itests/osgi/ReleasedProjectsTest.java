@@ -3,6 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.KarafJava;
 import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
@@ -58,7 +59,7 @@ final class ReleasedProjectsTest {
         switch (name) {
             case "junit" -> assertThat(built).containsPattern(PASSED);
             case "pax-exam" ->
-                assertThat(List.of(built, shell.run(MAVEN + "test -Dquoin.container=karaf")))
+                assertThat(List.of(built, shell.run(MAVEN + "test " + KarafJava.paxExamOptions())))
                         .allSatisfy(output -> assertThat(output).containsPattern(PASSED));
             case "own-bundles", "custom-distribution" -> {
                 shell.run("mkdir home; tar xzf */target/*.tar.gz --strip-components=1 -C home");

@@ -43,6 +43,7 @@ public record OwnProviders(Path directory) {
                 .toURI());
         Path classes = Files.createTempDirectory(directory, "classes");
         String[] arguments = {
+            "--release=17",
             "-proc:none",
             "-d",
             classes.toString(),
