@@ -14,14 +14,10 @@ updates:
       minor:
         update-types: [minor, patch]
     ignore:
-      # From 2.43 on it needs Java 21.
-      - dependency-name: "com.google.errorprone:*"
       # A new minor version needs the long tests of backend.mvstore: see pom.xml.
       - dependency-name: "com.h2database:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      # Xodus 2.0 was built for the major versions that are in use.
-      - dependency-name: "org.jetbrains.kotlin:kotlin-stdlib"
-        update-types: ["version-update:semver-major"]
+      # Xodus 2.0 was built for the major version that is in use.
       - dependency-name: "io.github.microutils:kotlin-logging"
   - package-ecosystem: github-actions
     directory: /

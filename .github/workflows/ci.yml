@@ -14,27 +14,30 @@ permissions:
 # The Linux jobs run in Debian 12, whose etcd 3.4.23 and Chromium the tests use.
 jobs:
   verify:
-    name: Java ${{ matrix.java }}
+    name: Linters and tests
     runs-on: ubuntu-latest
     container:
       image: debian:12
       # Some tests create namespaces.
       options: --init --privileged
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      # The upgrade test builds the last release from the history.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # .ci/run installs Debian's Java 17.
-      - if: matrix.java != 17
-        uses: actions/setup-java@v4
+      - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: .ci/run
 
   kits:
@@ -56,7 +59,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn install -DskipTests
       - name: The client, the JUnit kit, an embedded member and the .cmd scripts
         run: |
@@ -66,6 +72,11 @@ jobs:
         run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=felix"
       - name: The Pax Exam kit in Equinox
         run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=equinox"
+      # Karaf 4.4 does not start on Java 25.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
       - name: The Pax Exam kit in Karaf
         run: mvn -f distribution/examples/pax-exam/pom.xml test "-Dquoin.container=karaf"
 
@@ -86,7 +97,7 @@ jobs:
             run: .ci/run --full
           - name: Release
             run: |
-              apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven iproute2 systemd
+              apt-get install -y --no-install-recommends openjdk-17-jre-headless iproute2 systemd
               # The check needs a release's version. This commit is never pushed.
               snapshot=$(sed -n 's|^  <version>\(.*\)-SNAPSHOT</version>|\1|p' pom.xml)
               if [ -n "$snapshot" ]; then
@@ -102,9 +113,22 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v5
+        with:
+          python-version-file: .python-version
       - uses: actions/setup-go@v5
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:

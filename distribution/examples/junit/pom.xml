@@ -6,8 +6,8 @@
   <version>1.0.0</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
-    <jupiter.version>5.14.5</jupiter.version>
+    <maven.compiler.release>25</maven.compiler.release>
+    <jupiter.version>6.1.3</jupiter.version>
   </properties>
   <dependencies>
     <dependency>

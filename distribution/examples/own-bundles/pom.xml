@@ -15,6 +15,7 @@
     <module>my-etcd</module>
   </modules>
   <properties>
+    <!-- So that the bundles also run in Karaf 4.4, which does not start on Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

@@ -6,6 +6,7 @@
   <version>1.0.0</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- So that the bundle also runs in Karaf 4.4, which does not start on Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>

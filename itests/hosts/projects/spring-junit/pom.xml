@@ -11,6 +11,7 @@
   <artifactId>spring-junit</artifactId>
   <version>1.0.0</version>
   <properties>
+    <java.version>25</java.version>
     <quoin.version>2.0.0-SNAPSHOT</quoin.version>
   </properties>
   <dependencies>

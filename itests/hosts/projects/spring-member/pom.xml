@@ -10,6 +10,9 @@
   <groupId>com.example</groupId>
   <artifactId>shop</artifactId>
   <version>1.0.0</version>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>

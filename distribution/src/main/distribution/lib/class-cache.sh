@@ -17,8 +17,7 @@ find_class_cache() {
     echo "$home $build"
     if [ -d /proc/self ]; then stat -L -c '%s %Y' "$@"; else stat -L -f '%z %m' "$@"; fi
   } 2>/dev/null | cksum)
-  name=classes-$version-${key%% *}.jsa
-  [ "$version" -lt 25 ] || name=${name%.jsa}.aot
+  name=classes-$version-${key%% *}.aot
   cache=$home/shared/$name
   [ ! -r "$cache" ] && [ ! -w "$home/shared" ] && { [ -e "$home/shared" ] || [ ! -w "$home" ]; } || return 0
 

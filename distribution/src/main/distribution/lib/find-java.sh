@@ -1,16 +1,16 @@
 # Sourced by the commands in bin (home is the distribution): sets $java, $jvm, $openj9, and from the release file $version and $build.
-# The JVM (17 or newer) is QUOIN_JAVA, else the distribution's own in runtime/, else that of JAVA_HOME or the PATH.
+# The JVM (25 or newer) is QUOIN_JAVA, else the distribution's own in runtime/, else that of JAVA_HOME or the PATH.
 
-java_advice='set JAVA_HOME to the directory of a JDK 17 or newer'
+java_advice='set JAVA_HOME to the directory of a JDK 25 or newer'
 if [ -n "${QUOIN_JAVA:-}" ]; then
   java=$QUOIN_JAVA
-  java_advice='set QUOIN_JAVA to the bin/java of a JDK 17 or newer'
+  java_advice='set QUOIN_JAVA to the bin/java of a JDK 25 or newer'
 elif [ -x "$home/runtime/bin/java" ]; then
   java=$home/runtime/bin/java
 elif [ -n "${JAVA_HOME:-}" ]; then
   java=$JAVA_HOME/bin/java
 elif ! java=$(command -v java); then
-  echo "${0##*/}: no java found: install a JDK 17 or newer, or set JAVA_HOME" >&2
+  echo "${0##*/}: no java found: install a JDK 25 or newer, or set JAVA_HOME" >&2
   exit 1
 fi
 if [ ! -e "$java" ] && ! command -v "$java" >/dev/null; then
@@ -44,8 +44,8 @@ for library in "$jvm"/lib/*/libj9vm*; do
   [ ! -e "$library" ] || openj9=1
 done
 case $version in
-  [1-9] | 1[0-6])
-    echo "${0##*/}: $java is older than Java 17: $java_advice" >&2
+  [1-9] | 1[0-9] | 2[0-4])
+    echo "${0##*/}: $java is older than Java 25: $java_advice" >&2
     exit 1
     ;;
 esac

@@ -9,8 +9,18 @@ for %%j in (java.exe) do set "_quoin_java=%%~$PATH:j"
 if defined JAVA_HOME set "_quoin_java=%JAVA_HOME%\bin\java.exe"
 if exist "%_quoin_home%\runtime\bin\java.exe" set "_quoin_java=%_quoin_home%\runtime\bin\java.exe"
 if defined QUOIN_JAVA set "_quoin_java=%QUOIN_JAVA%"
-if exist "%_quoin_java%" goto options
-echo %1: no java found: install a JDK 17 or newer, or set JAVA_HOME 1>&2
+if exist "%_quoin_java%" goto version
+echo %1: no java found: install a JDK 25 or newer, or set JAVA_HOME 1>&2
+exit /b 1
+
+:version
+for %%j in ("%_quoin_java%") do set "_quoin_release=%%~dpj..\release"
+if not exist "%_quoin_release%" goto options
+set "_quoin_version=25"
+for /f "usebackq tokens=1,2 delims==.-" %%a in ("%_quoin_release%") do if "%%a"=="JAVA_VERSION" set _quoin_version=%%b
+set _quoin_version=%_quoin_version:"=%
+if %_quoin_version% geq 25 goto options
+echo %1: "%_quoin_java%" is older than Java 25: set JAVA_HOME to the directory of a JDK 25 or newer 1>&2
 exit /b 1
 
 :options

@@ -4,7 +4,7 @@
 # A user's option wins over ours. The JVM reads JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS before its command line, so the order does
 # not ensure that: an option of ours is left out when the user names the same one.
 
-java='' jvm='' version='' openj9=''
+java='' openj9=''
 . "$home/lib/find-java.sh"
 . "$home/lib/size-memory.sh"
 
@@ -126,30 +126,22 @@ server_options() {
   [ -n "$openj9" ] || collector_options
   compiler_options "${1:-}"
   # A class cache that no longer fits only makes the start slower, so it needs no warning.
-  default -Xlog:cds=off -Xlog:cds+dynamic=off --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
+  default -Xlog:cds=off '-Xlog:aot*=off' --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
   # Netty's pools grow in chunks of 1 MiB, and an event loop returns the buffers that it has not used for a minute.
   default -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.netty.allocator.cacheTrimIntervalMillis=60000
   # Moving the class cache to a random address would write to all its pages, and so copy it into the member's own memory.
   default -XX:ArchiveRelocationMode=0
-  [ "$version" -lt 25 ] || default '-Xlog:aot*=off' -XX:+UseCompactObjectHeaders
-  # Native cryptography pins arrays, which before Java 22 holds up a collection; the default gives up after two retries.
-  [ "$version" -ge 22 ] || [ "$version" = 0 ] || default -XX:GCLockerRetryAllocationCount=100
+  default -XX:+UseCompactObjectHeaders
   # glibc keeps up to eight arenas for each processor of the machine, whatever the container may use, and each keeps its peak.
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
   # Once a direct buffer has been freed, glibc would take the next ones from an arena, and not return them to the system.
   export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-2097152}" MALLOC_TRIM_THRESHOLD_="${MALLOC_TRIM_THRESHOLD_:-4194304}"
   # The compilers and RocksDB leave free pages within the C heap.
-  ! can_trim_c_heap || default -XX:TrimNativeHeapInterval=60000
+  ! has_glibc || default -XX:TrimNativeHeapInterval=60000
 }
 
 has_glibc() {
   [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ]
-}
-
-# can_trim_c_heap: succeeds if the JVM can return the free pages of the C heap. A JVM refuses an option that it does not know, and
-# before Java 22 the vendor decides which updates have this one.
-can_trim_c_heap() {
-  has_glibc && { [ "$version" -ge 22 ] || grep -qsF TrimNativeHeapInterval "$jvm/lib/server/libjvm.so"; }
 }
 
 is_small() {
@@ -241,10 +233,9 @@ compiler_options() {
 # If $quoin_environment holds the output of "export -p", those variables get their values back.
 start_java() {
   # Netty's leak detector is off, because it walks stacks. The level paranoid turns it on.
-  default -XX:-UsePerfData -Dfile.encoding=UTF-8 -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 \
-    -Dio.netty.leakDetection.level=disabled
+  default -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 -Dio.netty.leakDetection.level=disabled
   # Netty and Felix use sun.misc.Unsafe, and JNA and the cryptography provider load native libraries.
-  [ "$version" -lt 24 ] || default --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+  default --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   class_path=$1
   shift
   set -f

@@ -46,7 +46,7 @@ class ClassCacheIT {
 
     private Path home;
     private Path etcd;
-    private Path java17;
+    private Path java25;
 
     @BeforeEach
     void install() throws IOException {
@@ -64,7 +64,7 @@ class ClassCacheIT {
         Files.createDirectories(home.resolve(BUNDLE).getParent());
         Files.writeString(home.resolve(BUNDLE), "one");
         etcd = Files.createSymbolicLink(directory.resolve("etcd"), home.resolve("bin/etcd"));
-        java17 = jvm("17.0.1");
+        java25 = jvm("25.0.1");
     }
 
     @Test
@@ -80,7 +80,7 @@ class ClassCacheIT {
         for (Process member : members) {
             assertThat(member.children().map(child -> child.info().commandLine().orElse("")))
                     .noneMatch(line -> line.contains("share-classes"));
-            assertThat(finish(member, 0)).doesNotContain("SharedArchiveFile", BUNDLE);
+            assertThat(finish(member, 0)).doesNotContain("AOTCache", BUNDLE);
         }
         String script = home.resolve("bin/share-classes").toString();
         Await.that("the end of the other starts' scripts")
@@ -89,7 +89,7 @@ class ClassCacheIT {
                         .noneMatch(
                                 other -> other.info().commandLine().orElse("").contains(script)));
         assertThat(trainings()).containsExactly("features=quoin");
-        assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + home.resolve("shared/classes-17-"), BUNDLE);
+        assertThat(options(Map.of())).contains("-XX:AOTCache=" + home.resolve("shared/classes-25-"), BUNDLE);
     }
 
     @Test
@@ -119,17 +119,17 @@ class ClassCacheIT {
         share(Map.of());
         share(Map.of(), "--if-missing");
         assertThat(trainings()).hasSize(1);
-        assertThat(options(Map.of("JAVA_HOME", jvm("17.0.2").toString()))).doesNotContain("SharedArchiveFile");
+        assertThat(options(Map.of("JAVA_HOME", jvm("25.0.2").toString()))).doesNotContain("AOTCache");
 
-        Map<String, String> on25 = Map.of("JAVA_HOME", jvm("25.0.1").toString());
-        share(on25);
-        assertThat(options(on25)).contains("-XX:AOTCache=").doesNotContain("SharedArchiveFile");
-        assertThat(options(Map.of())).contains("SharedArchiveFile");
+        Map<String, String> on26 = Map.of("JAVA_HOME", jvm("26.0.1").toString());
+        share(on26);
+        assertThat(options(on26)).contains("-XX:AOTCache=" + home.resolve("shared/classes-26-"));
+        assertThat(options(Map.of())).contains("AOTCache");
 
         Files.writeString(home.resolve(BUNDLE), "another");
-        assertThat(options(Map.of())).doesNotContain("SharedArchiveFile", BUNDLE);
+        assertThat(options(Map.of())).doesNotContain("AOTCache", BUNDLE);
         share(Map.of(), "--if-missing");
-        assertThat(options(Map.of())).contains("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("AOTCache");
         assertThat(home.resolve("shared").toFile().list()).hasSize(2);
     }
 
@@ -138,11 +138,11 @@ class ClassCacheIT {
         Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("r-xr-xr-x"));
         share(Map.of());
         assertThat(home.resolve("shared")).doesNotExist();
-        assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + directory.resolve("cache/quoin"));
+        assertThat(options(Map.of())).contains("-XX:AOTCache=" + directory.resolve("cache/quoin"));
 
         Map<String, String> nowhere =
                 Map.of("XDG_CACHE_HOME", home.resolve("cache").toString());
-        assertThat(options(nowhere)).doesNotContain("SharedArchiveFile");
+        assertThat(options(nowhere)).doesNotContain("AOTCache");
         assertThat(finish(start(home.resolve("bin/share-classes"), nowhere), 1)).contains("set XDG_CACHE_HOME");
     }
 
@@ -184,15 +184,16 @@ class ClassCacheIT {
         share(Map.of());
         mode(home.resolve("lib"), "755");
         mode(home.resolve("shared"), "775");
-        assertThat(options(Map.of())).contains("ignoring the class cache").doesNotContain("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("ignoring the class cache").doesNotContain("AOTCache");
         mode(home.resolve("lib"), "775");
-        assertThat(options(Map.of())).contains("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("AOTCache");
     }
 
     private void assertLoaded(boolean loaded) throws Exception {
-        for (String options : List.of(options(Map.of()), finish(start(home.resolve("bin/etcdctl"), Map.of()), 0))) {
-            assertThat(options.contains("SharedArchiveFile")).as(options).isEqualTo(loaded);
-        }
+        String member = options(Map.of());
+        assertThat(member.contains("AOTCache")).as(member).isEqualTo(loaded);
+        String etcdctl = finish(start(home.resolve("bin/etcdctl"), Map.of()), 0);
+        assertThat(etcdctl.contains("SharedArchiveFile")).as(etcdctl).isEqualTo(loaded);
     }
 
     private static void mode(Path file, String octal) throws IOException {
@@ -214,8 +215,8 @@ class ClassCacheIT {
     @Test
     void theUserCanDoWithoutIt() throws Exception {
         share(Map.of());
-        assertThat(options(Map.of("QUOIN_SHARE_CLASSES", "off"))).doesNotContain("SharedArchiveFile", BUNDLE);
-        assertThat(options(Map.of("QUOIN_JAVA_OPTS", "-Xshare:off"))).doesNotContain("SharedArchiveFile", BUNDLE);
+        assertThat(options(Map.of("QUOIN_SHARE_CLASSES", "off"))).doesNotContain("AOTCache", BUNDLE);
+        assertThat(options(Map.of("QUOIN_JAVA_OPTS", "-Xshare:off"))).doesNotContain("AOTCache", BUNDLE);
         assertThat(finish(start(etcd, Map.of("QUOIN_SHARE_CLASSES", "no")), 2)).contains("give auto, use or off");
     }
 
@@ -223,7 +224,7 @@ class ClassCacheIT {
     void aCustomDistributionTrainsWithItsOwnFeatures() throws Exception {
         share(Map.of("FAILING", "quoin"));
         assertThat(trainings()).containsExactly("features=quoin", "features=");
-        assertThat(options(Map.of())).contains("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("AOTCache");
     }
 
     private Path jvm(String version) throws IOException {
@@ -263,7 +264,7 @@ class ClassCacheIT {
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().retainAll(List.of("PATH"));
-        builder.environment().put("JAVA_HOME", java17.toString());
+        builder.environment().put("JAVA_HOME", java25.toString());
         builder.environment().put("QUOIN_SHARE_CLASSES", "use");
         builder.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
         builder.environment().put("TRAININGS", directory.resolve("trainings").toString());

@@ -52,7 +52,7 @@ class JvmOptionsIT {
                 }
             }
         }
-        for (String version : List.of("17", "24", "25")) {
+        for (String version : List.of("24", "25")) {
             mockJava(version, "");
             Files.writeString(home.resolve(version + "/release"), "JAVA_VERSION=\"" + version + ".0.2\"\n");
         }
@@ -73,13 +73,13 @@ class JvmOptionsIT {
     @ParameterizedTest
     @ValueSource(strings = {"QUOIN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     void noProgramContradictsAnOptionOfTheUser(String variable) throws IOException {
-        String given = "-XX:+UseParallelGC -XX:TieredStopAtLevel=3 -XX:+UsePerfData -Dfile.encoding=ASCII";
+        String given = "-XX:+UseParallelGC -XX:TieredStopAtLevel=3 -XX:+UsePerfData -Dio.netty.jfr.enabled=true";
         for (String program : PROGRAMS) {
             boolean own = variable.startsWith("QUOIN");
             String name = own && program.equals("etcdctl") ? "QUOIN_ETCDCTL_OPTS" : variable;
-            assertThat(options(program, "17", Map.of(name, given)))
+            assertThat(options(program, "25", Map.of(name, given)))
                     .as(program)
-                    .filteredOn(option -> option.matches(".*(Use\\w+GC|TieredStop|UsePerfData|file.encoding).*"))
+                    .filteredOn(option -> option.matches(".*(Use\\w+GC|TieredStop|UsePerfData|jfr.enabled).*"))
                     .isEqualTo(own ? List.of(given.split(" ", -1)) : List.of());
         }
     }
@@ -87,35 +87,35 @@ class JvmOptionsIT {
     @Test
     void readsTheOptionFilesThatTheUserNames() throws IOException {
         Path file = Files.writeString(home.resolve("options"), "# -XX:+UsePerfData\n\"-XX:+UseZGC\"\n");
-        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "@" + file)))
+        assertThat(options("etcd", "25", Map.of("JDK_JAVA_OPTIONS", "@" + file)))
                 .contains("-XX:-UsePerfData")
                 .noneMatch(option -> option.matches(".*Use\\w+GC"));
     }
 
     @Test
     void theServersSizesFollowTheUsersOptions() throws IOException {
-        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xmx48m -XX:MaxDirectMemorySize=1g")))
+        assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-Xmx48m -XX:MaxDirectMemorySize=1g")))
                 .contains("-Xmx48m", "-Xms48m", "-XX:+UseSerialGC", "-Dquoin.direct-mib=1024");
-        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g", "QUOIN_HEAP", "2g")))
+        assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g", "QUOIN_HEAP", "2g")))
                 .contains("-Xmx2048m");
-        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "-XX:MaxRAM=4g -XX:MaxRAMPercentage=75.0")))
+        assertThat(options("etcd", "25", Map.of("JDK_JAVA_OPTIONS", "-XX:MaxRAM=4g -XX:MaxRAMPercentage=75.0")))
                 .contains("-Xmx3072m");
-        assertThat(options("etcd", "17", Map.of("JDK_JAVA_OPTIONS", "-Xms20g")))
+        assertThat(options("etcd", "25", Map.of("JDK_JAVA_OPTIONS", "-Xms20g")))
                 .contains("-Xmx20480m")
                 .noneMatch(option -> option.startsWith("-Xms"));
     }
 
     @Test
     void sizesThatWereMeantForAnotherProgramDoNotStopAStart() throws IOException {
-        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=6g -XX:MaxDirectMemorySize=10M")))
+        assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAM=6g -XX:MaxDirectMemorySize=10M")))
                 .contains("-XX:MaxDirectMemorySize=1024m");
-        assertThat(options("etcd", "17", Map.of("JAVA_TOOL_OPTIONS", "-Xms1g", "QUOIN_HEAP", "512m")))
+        assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-Xms1g", "QUOIN_HEAP", "512m")))
                 .contains("-Xms512m", "-Xmx512m");
     }
 
     @Test
     void g1KeepsItsOptionsWhenTheUserNamesIt() throws IOException {
-        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "300m", "QUOIN_JAVA_OPTS", "-XX:+UseG1GC")))
+        assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "300m", "QUOIN_JAVA_OPTS", "-XX:+UseG1GC")))
                 .contains(
                         "-XX:G1ExpandByPercentOfAvailable=0",
                         "-Dquoin.trim-heap=true",
@@ -126,7 +126,7 @@ class JvmOptionsIT {
     @ParameterizedTest
     @ValueSource(strings = {"-Xms1g", "-Xmn100m", "-XX:NewSize=100m", "-XX:G1MaxNewSizePercent=10"})
     void aUsersSizeOfTheHeapOrItsYoungGenerationReplacesAllOfOurs(String option) throws IOException {
-        assertThat(options("etcd", "17", Map.of("QUOIN_JAVA_OPTS", "-XX:+UseG1GC " + option)))
+        assertThat(options("etcd", "25", Map.of("QUOIN_JAVA_OPTS", "-XX:+UseG1GC " + option)))
                 .filteredOn(any -> any.matches("-Xm[sn].*|.*NewSize.*"))
                 .containsExactly(option);
     }
@@ -142,23 +142,14 @@ class JvmOptionsIT {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void onlyAJvmThatKnowsHowIsToldToTrimTheCHeap() throws IOException {
-        String trim = "-XX:TrimNativeHeapInterval=60000";
-        assertThat(options("etcd", "24", Map.of())).contains(trim);
-        mockJava("update", "");
-        Files.copy(home.resolve("17/release"), home.resolve("update/release"));
-        Path library =
-                Files.createDirectories(home.resolve("update/lib/server")).resolve("libjvm.so");
-        Files.writeString(library, "\0UseSerialGC\0");
-        assertThat(options("etcd", "update", Map.of())).doesNotContain(trim);
-        Files.writeString(library, "\0UseSerialGC\0TrimNativeHeapInterval\0");
-        assertThat(options("etcd", "update", Map.of())).contains(trim);
+    void aMemberTrimsTheCHeap() throws IOException {
+        assertThat(options("etcd", "25", Map.of())).contains("-XX:TrimNativeHeapInterval=60000");
     }
 
     @Test
     void asksAJvmWithoutAReleaseFileForItsVersion() throws IOException {
-        mockJava("shim", "[ \"$1\" != -fullversion ] || { echo 'openjdk full version \"25.0.1+8\"' >&2; exit; }");
-        assertThat(options("etcd", "shim", Map.of())).contains("-XX:+UseCompactObjectHeaders");
+        mockJava("shim", "[ \"$1\" != -fullversion ] || { echo 'openjdk full version \"21.0.1+8\"' >&2; exit; }");
+        assertThat(run("etcd", "shim", Map.of()).text()).contains("is older than Java 25");
     }
 
     @Test
@@ -171,20 +162,16 @@ class JvmOptionsIT {
 
     @Test
     void aLargeMaximumOnlyDividesTheMixedCollectionsFurther() throws IOException {
-        List<String> small = options("etcd", "17", Map.of("QUOIN_HEAP", "512m"));
-        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "12g")))
+        List<String> small = options("etcd", "25", Map.of("QUOIN_HEAP", "512m"));
+        assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "12g")))
                 .filteredOn(option -> !small.contains(option))
                 .containsExactly("-Xmx12288m", "-XX:G1MixedGCCountTarget=12");
     }
 
     @Test
-    void eachVersionOfJavaGetsOnlyOptionsThatItKnows() throws IOException {
+    void everyProgramMayUseUnsafeAndAMemberHasCompactHeaders() throws IOException {
         for (String program : PROGRAMS) {
-            assertThat(options(program, "17", Map.of()))
-                    .noneMatch(option -> option.matches(".*(unsafe-memory|Compact).*"));
-            assertThat(options(program, "24", Map.of()))
-                    .contains("--sun-misc-unsafe-memory-access=allow")
-                    .noneMatch(option -> option.matches(".*(Compact|GCLocker).*"));
+            assertThat(options(program, "25", Map.of())).contains("--sun-misc-unsafe-memory-access=allow");
         }
         assertThat(options("etcd", "25", Map.of())).contains("-XX:+UseCompactObjectHeaders");
         assertThat(options("etcd", "25", Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseCompactObjectHeaders")))
@@ -193,18 +180,18 @@ class JvmOptionsIT {
 
     @Test
     void shortCommandsAreNotOptimisedUnlessTheUserChoosesTheCompiler() throws IOException {
-        assertThat(options("etcd", "17", Map.of())).doesNotContain(QUICK).anyMatch(option -> option.contains("Tier4"));
-        assertThat(options("etcdctl", "17", Map.of())).contains(QUICK);
-        assertThat(options("quoin", "17", Map.of())).contains(QUICK);
-        assertThat(options("etcdutl", "17", Map.of("QUOIN_COMPILER", "quick"))).contains(QUICK);
-        assertThat(options("etcd", "17", Map.of("QUOIN_COMPILER", "quick")))
+        assertThat(options("etcd", "25", Map.of())).doesNotContain(QUICK).anyMatch(option -> option.contains("Tier4"));
+        assertThat(options("etcdctl", "25", Map.of())).contains(QUICK);
+        assertThat(options("quoin", "25", Map.of())).contains(QUICK);
+        assertThat(options("etcdutl", "25", Map.of("QUOIN_COMPILER", "quick"))).contains(QUICK);
+        assertThat(options("etcd", "25", Map.of("QUOIN_COMPILER", "quick")))
                 .contains(QUICK)
                 .noneMatch(option -> option.contains("Tier4"));
         for (String program : PROGRAMS) {
-            assertThat(options(program, "17", Map.of("QUOIN_COMPILER", "optimising")))
+            assertThat(options(program, "25", Map.of("QUOIN_COMPILER", "optimising")))
                     .doesNotContain(QUICK);
         }
-        Output refused = run("etcd", "17", Map.of("QUOIN_COMPILER", "c2"));
+        Output refused = run("etcd", "25", Map.of("QUOIN_COMPILER", "c2"));
         assertThat(refused.status()).isEqualTo(2);
         assertThat(refused.text()).contains("give quick or optimising");
     }
@@ -212,14 +199,14 @@ class JvmOptionsIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     void aSmallMemberGetsTheQuickCompilerUnlessItsCiphersOrItsUserNeedTheOther() throws IOException {
-        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m"))).contains(QUICK);
-        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "385m"))).doesNotContain(QUICK);
-        assertThat(options("etcd grpc-proxy", "17", Map.of("QUOIN_HEAP", "384m")))
+        assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "384m"))).contains(QUICK);
+        assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "385m"))).doesNotContain(QUICK);
+        assertThat(options("etcd grpc-proxy", "25", Map.of("QUOIN_HEAP", "384m")))
                 .doesNotContain(QUICK);
-        assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m", "QUOIN_COMPILER", "optimising")))
+        assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "384m", "QUOIN_COMPILER", "optimising")))
                 .doesNotContain(QUICK);
         for (String option : List.of("-Dquoin.tls.native=false", "-XX:-TieredCompilation")) {
-            assertThat(options("etcd", "17", Map.of("QUOIN_HEAP", "384m", "QUOIN_JAVA_OPTS", option)))
+            assertThat(options("etcd", "25", Map.of("QUOIN_HEAP", "384m", "QUOIN_JAVA_OPTS", option)))
                     .doesNotContain(QUICK);
         }
     }
@@ -234,7 +221,7 @@ class JvmOptionsIT {
                 "etcdctl --debug snapshot --debug save"
             })
     void commandsThatPassOverADatabaseAreOptimised(String command) throws IOException {
-        assertThat(options(command, "17", Map.of()))
+        assertThat(options(command, "25", Map.of()))
                 .doesNotContain(QUICK)
                 .anyMatch(option -> option.contains("DigestBase"));
     }
@@ -242,14 +229,14 @@ class JvmOptionsIT {
     @Test
     void passesEachArgumentAsItIs() throws IOException {
         for (String program : PROGRAMS) {
-            assertThat(options(program, "17", Map.of())).endsWith("a *", "", "$0=b");
+            assertThat(options(program, "25", Map.of())).endsWith("a *", "", "$0=b");
         }
     }
 
     @Test
     void openJ9GetsTheLimitsOfMemoryButNothingThatTunesHotSpot() throws IOException {
         mockJava("j9", "");
-        Files.writeString(home.resolve("j9/release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(home.resolve("j9/release"), "JAVA_VERSION=\"25.0.2\"\n");
         Files.createFile(Files.createDirectories(home.resolve("j9/lib/default")).resolve("libj9vm29.so"));
         List<String> server = options("etcd", "j9", Map.of("QUOIN_HEAP", "300m", "QUOIN_DIRECT", "64m"));
         assertThat(server).anyMatch(line -> line.contains("is OpenJ9, which Quoin does not support"));
@@ -259,19 +246,17 @@ class JvmOptionsIT {
                 .filteredOn(tuning)
                 .containsExactly("-Xmx300m", "-XX:MaxDirectMemorySize=64m", "-XX:+ExitOnOutOfMemoryError");
         assertThat(options("etcdctl", "j9", Map.of())).noneMatch(tuning);
-        assertThat(options("etcd", "17", Map.of())).noneMatch(line -> line.contains("OpenJ9"));
+        assertThat(options("etcd", "25", Map.of())).noneMatch(line -> line.contains("OpenJ9"));
     }
 
     @Test
     void aMissingOrOldJavaIsRefusedWithTheVariableToSet() throws IOException {
-        mockJava("11", "");
-        Files.writeString(home.resolve("11/release"), "JAVA_VERSION=\"11.0.2\"\n");
-        Output old = run("etcd", "11", Map.of());
-        assertThat(old.text()).contains("11/bin/java is older than Java 17: set JAVA_HOME");
+        Output old = run("etcd", "24", Map.of());
+        assertThat(old.text()).contains("24/bin/java is older than Java 25: set JAVA_HOME");
         assertThat(old.status()).isEqualTo(1);
 
         Output missing =
-                run("quoin", "17", Map.of("QUOIN_JAVA", home.resolve("absent").toString()));
+                run("quoin", "25", Map.of("QUOIN_JAVA", home.resolve("absent").toString()));
         assertThat(missing.text()).contains("absent does not exist: set QUOIN_JAVA");
         assertThat(missing.status()).isEqualTo(127);
     }

@@ -34,7 +34,7 @@ class CustomDistributionTest {
         home = directory.resolve("home");
         file("bin/etcd", "#!/bin/sh");
         file("lib/launcher.jar", "launcher");
-        file("shared/classes-17.jsa", "for this place only");
+        file("shared/classes-25.aot", "for this place only");
         file("default.etcd/member/snap/db", "somebody's data");
         file("etc/features.cfg", "all\n");
         file("features/feature.xml", """

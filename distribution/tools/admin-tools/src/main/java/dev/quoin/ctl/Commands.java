@@ -7,7 +7,6 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,12 +84,7 @@ public final class Commands {
 
     /** Makes {@link System#out} wait for its reader. The JDK's stream drops what a full non-blocking pipe refuses. */
     public static void blockOnOutput() {
-        // Java 17 has only the second property, and only on a terminal.
-        String encoding = System.getProperty("stdout.encoding", System.getProperty("sun.stdout.encoding"));
-        Charset charset = encoding != null && Charset.isSupported(encoding)
-                ? Charset.forName(encoding)
-                : Charset.defaultCharset();
-        System.setOut(new PrintStream(BlockingOutput.of(FileDescriptor.out), true, charset));
+        System.setOut(new PrintStream(BlockingOutput.of(FileDescriptor.out), true, System.out.charset()));
     }
 
     /** A key with its control characters escaped. */

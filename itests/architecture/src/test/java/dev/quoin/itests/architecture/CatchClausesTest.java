@@ -35,7 +35,6 @@ final class CatchClausesTest {
             entry("watch/CatchUp", "It must end the watchers of a round, and the bundle does not embed SafeCaller."),
             entry("limits/MemberLimits", "Its periodic task must survive, and the bundle does not embed SafeCaller."),
             entry("runtime/OwnThread", "It hands whatever was thrown, unchanged, to the thread that waits."),
-            entry("runtime/RecordCaches", "The JDK's method that it calls declares Throwable."),
             entry(
                     "embedded/JoinTransport",
                     "It runs the host's client settings, and the kit does not embed SafeCaller."),

@@ -21,13 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Seven members serve the load and are measured every minute: three with the default sizes, and four {@linkplain SmallMember small} ones.
+ * Five members serve the load and are measured every minute: three with the default sizes, and two {@linkplain SmallMember small} ones.
  * Two more are restarted, which would hide their leaks. The first third of the run fills the caches and the WAL, and the last third may
  * hold no more than the second. The minutes are counted in updates, so a slow machine takes longer for the same work.
  *
  * <p>The load has visiting clients, leases and compactions. Anonymous memory, live heap, direct memory, threads, open
- * files and disk space must level off. The small members must stay within 512 MiB, with Xodus and RocksDB, on Java 17
- * and 25.
+ * files and disk space must level off. The small members must stay within 512 MiB, with Xodus and RocksDB.
  */
 @Tag("long")
 final class SoakTest {
@@ -139,7 +138,7 @@ final class SoakTest {
         for (int i = FIRST_SMALL; i < MEASURED; i++) {
             SmallMember small = SmallMember.ALL.get(i - FIRST_SMALL);
             double peak = small.peakMebibytes(cluster.member(i));
-            String line = "highest resident MiB on Java %d with %s: %.0f".formatted(small.java(), small.engine(), peak);
+            String line = "highest resident MiB with %s: %.0f".formatted(small.engine(), peak);
             CONSOLE.println(line);
             softly.assertThat(peak).as(line).isLessThan(SmallMember.LIMIT_MEBIBYTES);
         }

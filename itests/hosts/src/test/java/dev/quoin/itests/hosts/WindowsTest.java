@@ -81,7 +81,8 @@ final class WindowsTest {
     void thePaxExamKitRunsInEveryContainer() throws Exception {
         HostProject example = compile(HostProject.copy(Path.of("../../distribution/examples/pax-exam"), directory));
         for (String container : new String[] {"felix", "equinox", "karaf"}) {
-            String output = wine.java(
+            Wine windows = container.equals("karaf") ? wine.onJava17() : wine;
+            String output = windows.java(
                     example.path(""),
                     "-Dquoin.container=" + container,
                     "-Dmaven.repo.local=" + Wine.path(HostProject.repository()),
@@ -108,7 +109,7 @@ final class WindowsTest {
                 Distribution.HOME.resolveSibling("quoin-" + HostProject.quoinVersion() + "-karaf.kar"),
                 karaf.resolve("deploy/quoin.kar"));
 
-        ProcessBuilder command = wine.command(karaf, "wine", "cmd", "/c", "bin\\karaf.bat", "server");
+        ProcessBuilder command = wine.onJava17().command(karaf, "wine", "cmd", "/c", "bin\\karaf.bat", "server");
         command.environment().put("EXTRA_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         try (Program server = Program.start(command, directory.resolve("karaf.out"))) {
             Await.until(
@@ -154,7 +155,7 @@ final class WindowsTest {
     }
 
     private static HostProject compile(HostProject project) throws IOException {
-        project.maven("test-compile", "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies");
+        project.maven("test-compile", "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies");
         return project;
     }
 

@@ -24,13 +24,22 @@ final class Wine implements Closeable {
     }
 
     static Wine create(Path directory) throws IOException, InterruptedException {
-        String jdk = System.getenv("WINDOWS_JAVA_HOME");
-        if (jdk == null) {
-            throw new IOException("set WINDOWS_JAVA_HOME to a JDK for Windows, or run itests/verify --full windows");
-        }
-        Wine wine = new Wine(directory, Path.of(jdk));
+        Wine wine = new Wine(directory, jdk("WINDOWS_JAVA_HOME"));
         wine.output(wine.command(directory, "wine", "winecfg", "-v", "win10"));
         return wine;
+    }
+
+    /** Returns the same prefix with the JDK of {@code WINDOWS_JAVA_17_HOME}, because Karaf 4.4 does not start on Java 25. */
+    Wine onJava17() throws IOException {
+        return new Wine(directory, jdk("WINDOWS_JAVA_17_HOME"));
+    }
+
+    private static Path jdk(String variable) throws IOException {
+        String jdk = System.getenv(variable);
+        if (jdk == null) {
+            throw new IOException("set " + variable + " to a JDK for Windows, or run itests/verify --full windows");
+        }
+        return Path.of(jdk);
     }
 
     /** Returns the name under which a Windows program finds a file. */

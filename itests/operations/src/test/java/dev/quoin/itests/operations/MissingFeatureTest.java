@@ -32,7 +32,7 @@ final class MissingFeatureTest {
         Path classes = directory.resolve("classes.txt");
         try (Server etcd = member("api-v3,storage-memory")
                 // An ahead-of-time cache loads all of its classes when the JVM starts.
-                .variable("QUOIN_SHARE_CLASSES", Runtime.version().feature() < 25 ? "use" : "off")
+                .variable("QUOIN_SHARE_CLASSES", "off")
                 .variable("QUOIN_JAVA_OPTS", "-Xlog:class+load:file=" + classes)
                 .launch("--enable-v2")) {
             etcd.awaitHealthy();

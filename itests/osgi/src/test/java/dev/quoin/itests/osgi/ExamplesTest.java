@@ -41,7 +41,7 @@ final class ExamplesTest {
     static List<String> jupiters() {
         return FULL
                 ? List.of(
-                        "5.10.2 after", "5.10.2 before", "5.14.5 after", "5.14.5 before", "6.0.1 after", "5.14.5 none")
+                        "5.10.2 after", "5.10.2 before", "5.14.5 after", "5.14.5 before", "6.1.3 after", "5.14.5 none")
                 : List.of("5.10.2 after");
     }
 

@@ -5,14 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
-import java.lang.runtime.ObjectMethods;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.awaitility.core.ConditionTimeoutException;
@@ -21,8 +17,6 @@ import org.osgi.framework.wiring.BundleWiring;
 
 /** Class loaders that are to be collected once their bundles are replaced or gone. */
 final class OldLoaders {
-    private record Displacing(Path component) {}
-
     private final Map<ClassLoader, String> names = new WeakHashMap<>();
 
     /** Adds the one that the bundle has now. */
@@ -32,11 +26,10 @@ final class OldLoaders {
 
     /** Waits, for a bounded time, until all are collected. Else it fails, and leaves a heap dump that tells who holds them. */
     void awaitCollected() throws IOException {
-        displaceLastRecord();
         try {
             await().atMost(Client.PATIENCE).until(() -> {
                 System.gc();
-                if (!names.isEmpty() && Runtime.version().feature() > 17) {
+                if (!names.isEmpty()) {
                     clearSoftReferences();
                 }
                 return names.isEmpty();
@@ -47,24 +40,7 @@ final class OldLoaders {
     }
 
     /**
-     * JDK 17 holds the record whose generated methods it linked last, and a type of its components: they are in the
-     * {@code asType} caches of {@link ObjectMethods}' handles, which have one place each. A record of the test's own takes
-     * these places. Calling its methods would do so only once in a JVM, so they are linked by hand.
-     */
-    private static void displaceLastRecord() {
-        try {
-            MethodHandles.Lookup lookup = MethodHandles.lookup();
-            MethodHandle getter = lookup.findGetter(Displacing.class, "component", Path.class);
-            for (String method : List.of("equals", "hashCode", "toString")) {
-                ObjectMethods.bootstrap(lookup, method, MethodHandle.class, Displacing.class, "component", getter);
-            }
-        } catch (Throwable e) {
-            throw new LinkageError("a record's methods cannot be linked", e);
-        }
-    }
-
-    /**
-     * Newer JDKs keep classes in caches of soft references, which {@link System#gc} does not clear. The JVM must clear all soft
+     * The JDK keeps classes in caches of soft references, which {@link System#gc} does not clear. The JVM must clear all soft
      * references before it throws an {@link OutOfMemoryError}. One array larger than the heap causes that error without taking
      * memory from other threads. A class loader that is strongly reachable stays, and fails the test.
      */

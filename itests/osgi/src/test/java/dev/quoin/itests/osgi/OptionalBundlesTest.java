@@ -67,8 +67,8 @@ final class OptionalBundlesTest {
         assertThat(member.failures()).isEmpty();
         client.close();
         member.close();
-        // The JDK's timer is started by Watched. From Java 25 on it belongs to the common pool.
-        threads.awaitNoneBut("CompletableFutureDelayScheduler", "ForkJoinPool.commonPool");
+        // The JDK's timer is started by Watched, and belongs to the common pool.
+        threads.awaitNoneBut("ForkJoinPool.commonPool");
     }
 
     @Test
@@ -175,7 +175,7 @@ final class OptionalBundlesTest {
         Bundle bundle = framework.bundle(name);
         OldLoaders old = new OldLoaders();
         old.add(bundle);
-        // Not the threads themselves: from Java 19 on, one that has ended still holds its task.
+        // Not the threads themselves: one that has ended still holds its task.
         List<Integer> others = named(names).map(System::identityHashCode).toList();
 
         interrupt(use, () -> framework.stop(name));

@@ -128,8 +128,7 @@ public final class Installation implements AutoCloseable {
             if (left.isEmpty() || System.nanoTime() - end >= 0) {
                 return left.stream().map(Thread::getName).toList();
             }
-            // Java 17 cannot close an HttpClient, such as the console's, but its selector thread ends when it is
-            // interrupted.
+            // The console is compiled for Java 17, whose HttpClient has no close. An interrupt ends its selector.
             left.stream()
                     .filter(thread -> thread.getName().matches("HttpClient-\\d+-SelectorManager"))
                     .forEach(Thread::interrupt);
@@ -144,7 +143,7 @@ public final class Installation implements AutoCloseable {
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             String name = thread.getName();
             if (thread.getContextClassLoader() == loader
-                    && (name.startsWith("process reaper") || name.equals("CompletableFutureDelayScheduler"))) {
+                    && (name.startsWith("process reaper") || name.equals("ForkJoinPool.commonPool-delayScheduler"))) {
                 thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
             }
         }
@@ -198,7 +197,6 @@ public final class Installation implements AutoCloseable {
             throw new UncheckedIOException(e);
         } finally {
             directory.close();
-            RecordCaches.clear();
         }
     }
 }

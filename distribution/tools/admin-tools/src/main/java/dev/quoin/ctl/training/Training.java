@@ -3,7 +3,6 @@ package dev.quoin.ctl.training;
 import dev.quoin.gocompat.x509.SelfSigned;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.FileOperations;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,17 +23,14 @@ public final class Training {
     private static final String RECORD_AOT =
             "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=" + RECORDED;
 
-    private static final String RECORD_CLASSES = TrainingMember.SHORT_LIVED + " -XX:ArchiveClassesAtExit=" + RECORDED;
-
     private Training() {}
 
-    /** Takes an empty directory, the class cache to write (.aot in its name: an ahead-of-time cache), the features, and the number of members. */
+    /** Takes an empty directory, the ahead-of-time cache to write, the features, and the number of members. */
     public static void main(String[] arguments) throws InterruptedException {
         Path work = Path.of(arguments[0]).toAbsolutePath();
         try {
             Path server = Path.of(System.getProperty("quoin.home"), "bin", "etcd");
-            boolean aot = new File(arguments[1]).getName().contains(".aot");
-            train(work, aot, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
+            train(work, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
             keep(work.resolve(RECORDED), Path.of(arguments[1]));
         } catch (IOException | GeneralSecurityException e) {
             System.err.println("share-classes: " + FailureText.of(e));
@@ -43,7 +39,7 @@ public final class Training {
         System.exit(0);
     }
 
-    private static void train(Path work, boolean aot, List<TrainingMember> members)
+    private static void train(Path work, List<TrainingMember> members)
             throws IOException, InterruptedException, GeneralSecurityException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(TrainingMember::kill)));
         SelfSigned.rsa(List.of("127.0.0.1"), 1, Instant.now().minus(Duration.ofDays(1)))
@@ -56,10 +52,10 @@ public final class Training {
         TrainingRequests.send(work, recorded.clientUrl(), 1);
         recorded.kill();
 
-        recorded.start(aot ? RECORD_AOT : RECORD_CLASSES);
+        recorded.start(RECORD_AOT);
         recorded.awaitReady(members);
         // An ahead-of-time cache also records which methods are hot.
-        TrainingRequests.send(work, recorded.clientUrl(), aot ? 200 : 2);
+        TrainingRequests.send(work, recorded.clientUrl(), 200);
         recorded.stop();
         if (!Files.exists(work.resolve(RECORDED))) {
             throw new IOException("this JVM wrote no class cache:\n" + recorded.lastLines());

@@ -106,7 +106,7 @@ final class MemberHttp {
         return root.status() == HttpURLConnection.HTTP_OK && root.body().contains("\"nodes\":[{");
     }
 
-    /** Not by {@code HttpClient}, which Java 17 cannot close, and each pass may have another certificate. */
+    /** Not by {@code HttpClient}, whose time limit does not cover the body. */
     private Response get(String url) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);

@@ -77,7 +77,7 @@ final class Node {
     boolean usesClassArchive() {
         return ProcessHandle.of(member.pid())
                 .flatMap(process -> process.info().commandLine())
-                .filter(line -> line.contains("-XX:SharedArchiveFile=") || line.contains("-XX:AOTCache="))
+                .filter(line -> line.contains("-XX:AOTCache="))
                 .isPresent();
     }
 
