@@ -43,6 +43,8 @@ class JvmOptionsIT {
     @BeforeAll
     static void install() throws IOException {
         Files.createDirectories(home.resolve("system"));
+        // In a directory of this name etcdctl would make its class cache, in the background and beyond the test's end.
+        Files.createFile(home.resolve("shared"));
         for (String part : List.of("bin", "lib")) {
             Path target = Files.createDirectories(home.resolve(part));
             try (Stream<Path> files = Files.list(BUILT.resolve(part))) {
