@@ -88,6 +88,12 @@ final class KarafLaunch implements Launch {
 
     private List<Option> standardKaraf() {
         String version = Carried.karafVersion();
+        // Pax Exam starts Karaf with the test's Java, and would wait for minutes.
+        if (Runtime.version().feature() >= 25) {
+            throw new IllegalStateException("Karaf " + version + " does not start on Java "
+                    + Runtime.version().feature()
+                    + ": run this test on Java 17 or 21, for example with Maven's -Djvm=JDK/bin/java");
+        }
         Path repository = localRepository();
         Path archive =
                 repository.resolve("org/apache/karaf/apache-karaf/%1$s/apache-karaf-%1$s.tar.gz".formatted(version));

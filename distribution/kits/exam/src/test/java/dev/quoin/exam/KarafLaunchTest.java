@@ -1,0 +1,15 @@
+package dev.quoin.exam;
+
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class KarafLaunchTest {
+    @Test
+    void theIncludedKarafIsRefusedOnJava25(@TempDir Path directory) {
+        KarafLaunch launch = new KarafLaunch(QuoinOption.quoin(), directory, directory.resolve("data"), false);
+        assertThatIllegalStateException().isThrownBy(launch::options).withMessageContaining("on Java 17 or 21");
+    }
+}
