@@ -97,7 +97,14 @@ final class KilledCommandsTest {
         deployer.trustedBy(member).startReady();
         deployer.succeeds(
                 "apply", deployer.text("{bundles: ['%s'], trial: 0s}".formatted(wrappers.jar(PROVIDER, WAL, ""))));
-        String file = deployer.file("mvstore", deployer.rule(1, ""), withSecondService(wrappers));
+        // It takes nothing from the environment, because the later starts are embedded.
+        String file = deployer.text("""
+                bundles: %s
+                configurations: {com.example.rule: {prefix: forbidden/, member: m}}
+                required-filters: [com.example.rule]
+                engine: mvstore
+                trial: 1s
+                """.formatted(List.of(deployer.rule(1, ""), withSecondService(wrappers))));
         trace("deploy apply", () -> deployer.succeeds("apply", file));
         startAfterEachKill(deployer::awaitConverged);
     }
