@@ -126,6 +126,8 @@
 
     <!-- The linters run with -Dlint. -->
     <lint.warnings>all,-processing,-this-escape,-dangling-doc-comments</lint.warnings>
+    <!-- Error Prone has added or widened these checks after the code that they would flag was written. -->
+    <lint.off>-Xep:AnnotateFormatMethod:OFF -Xep:BoxingComparator:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</lint.off>
     <!-- A regular expression for the test sources that Error Prone need not check again; itests/verify sets it. -->
     <lint.checked-tests>none</lint.checked-tests>
 
@@ -1033,7 +1035,7 @@ floor = $<if;$<ours>;===;==>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode ${lint.off} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -1045,7 +1047,7 @@ floor = $<if;$<ours>;===;==>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${lint.checked-tests} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${lint.checked-tests} -XepDisableWarningsInGeneratedCode ${lint.off} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The segments of a log that are open for reading beside its writer. They stay open until they are released, because the disk
@@ -77,7 +78,7 @@ final class SegmentFiles implements Closeable {
     private void closeAllBut(List<SegmentName> kept) throws IOException {
         for (SegmentName name : List.copyOf(open.keySet())) {
             if (!kept.contains(name)) {
-                open.remove(name).close();
+                Objects.requireNonNull(open.remove(name)).close();
             }
         }
     }

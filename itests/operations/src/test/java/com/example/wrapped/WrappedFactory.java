@@ -17,6 +17,7 @@ public final class WrappedFactory implements BackendFactory {
         this(Map.of("subdirectory", "inner"));
     }
 
+    @SuppressWarnings("restricted") // It stands for an engine with a native library
     public WrappedFactory(Map<String, Object> configuration) {
         System.loadLibrary("wrapped");
         subdirectory = String.valueOf(configuration.get("subdirectory"));

@@ -35,7 +35,7 @@ final class SharedMember implements ParameterResolver {
     public Server resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
-                .getOrComputeIfAbsent(Running.class, key -> start(), Running.class)
+                .computeIfAbsent(Running.class, key -> start(), Running.class)
                 .member();
     }
 

@@ -154,7 +154,7 @@ final class LibraryLoader extends URLClassLoader {
     private static URL resource(JarFile library, String name) {
         try {
             String path = new URI(null, null, "/" + name, null).getRawPath();
-            return new URL("jar:" + Path.of(library.getName()).toUri() + "!" + path);
+            return new URI("jar:" + Path.of(library.getName()).toUri() + "!" + path).toURL();
         } catch (MalformedURLException | URISyntaxException e) {
             throw new IllegalArgumentException(name, e);
         }

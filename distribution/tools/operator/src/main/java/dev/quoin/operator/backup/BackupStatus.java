@@ -157,7 +157,7 @@ public record BackupStatus(
 
     /** Empty without holds, and in a stored status whose holds have no records in the store yet. */
     Optional<Condition> hold() {
-        return Stream.ofNullable(conditions)
+        return Stream.<List<Condition>>ofNullable(conditions)
                 .flatMap(List::stream)
                 .filter(it -> HELD.equals(it.getType()))
                 .findFirst();
@@ -182,7 +182,7 @@ public record BackupStatus(
     }
 
     private List<Condition> withoutHold() {
-        return Stream.ofNullable(conditions)
+        return Stream.<List<Condition>>ofNullable(conditions)
                 .flatMap(List::stream)
                 .filter(it -> !HELD.equals(it.getType()))
                 .toList();

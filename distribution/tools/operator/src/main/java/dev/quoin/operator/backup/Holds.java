@@ -83,14 +83,17 @@ final class Holds {
 
     /** Lists the store, for which the status stands in if that fails. Records the holds that only the status has. */
     void read() throws IOException {
-        List<File> shown = inSeries(Stream.ofNullable(status.held()).flatMap(List::stream));
+        List<File> shown =
+                inSeries(Stream.<List<String>>ofNullable(status.held()).flatMap(List::stream));
         try {
             names.addAll(store.list(series.prefix()));
         } catch (IOException e) {
             listingFailure = e;
             inSeries(Stream.ofNullable(status.path())).forEach(file -> names.add(file.name()));
             shown.forEach(file -> names.add(file.name()));
-            inSeries(Stream.ofNullable(status.held()).flatMap(List::stream).skip(status.unaccepted()))
+            inSeries(Stream.<List<String>>ofNullable(status.held())
+                            .flatMap(List::stream)
+                            .skip(status.unaccepted()))
                     .forEach(file -> names.add(file.name() + ACCEPTED));
         }
         for (File file : shown) {

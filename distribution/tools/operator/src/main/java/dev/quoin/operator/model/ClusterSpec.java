@@ -94,7 +94,7 @@ public record ClusterSpec(
 
     /** Returns the literal value of a variable in {@code spec.pod.etcdEnv}, or the empty string. */
     public String variable(String name) {
-        return Stream.ofNullable(pod.etcdEnv())
+        return Stream.<List<EnvVar>>ofNullable(pod.etcdEnv())
                 .flatMap(List::stream)
                 .filter(it -> name.equals(it.getName()))
                 .map(it -> Objects.requireNonNullElse(it.getValue(), ""))

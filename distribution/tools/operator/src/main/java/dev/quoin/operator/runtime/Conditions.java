@@ -51,7 +51,7 @@ public record Conditions(
     }
 
     private Optional<Condition> find(String type, String status) {
-        return Stream.ofNullable(previous)
+        return Stream.<List<Condition>>ofNullable(previous)
                 .flatMap(List::stream)
                 .filter(it -> type.equals(it.getType()) && status.equals(it.getStatus()))
                 .findFirst();
