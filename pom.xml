@@ -143,6 +143,9 @@
     <test.phase>test</test.phase>
     <!-- For the suites that only read a built distribution, where "mvn test -Dtest=NAME" can run a test. -->
     <suite.phase>integration-test</suite.phase>
+    <!-- Failsafe does not follow -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <test.heap>-Xmx512m</test.heap>
     <test.agent/>
 

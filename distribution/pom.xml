@@ -20,7 +20,6 @@
     <quoin.optional.features>quoin-singleton,quoin-cluster-config,quoin-rsa-discovery,quoin-oidc,quoin-deploy</quoin.optional.features>
     <!-- What "etcd -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
-    <skipTests>false</skipTests>
     <quoin.share-classes.skip>${skipTests}</quoin.share-classes.skip>
   </properties>
 

@@ -18,6 +18,9 @@
     <!-- So that the bundles also run in Karaf 4.4, which does not start on Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Failsafe does not follow -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
   </properties>
   <dependencyManagement>
     <dependencies>
