@@ -150,9 +150,9 @@ def unpack_javadoc(artifact, directory):
         raise PluginError(f"javadoc.md lists {artifact}, but there is no {name} below {JAVADOC_JARS}")
     with ZipFile(jar) as archive:
         archive.extractall(directory)
-    # The style sheet of JDK 17 imports this file, which the JDK does not write.
-    (directory / "resources/fonts").mkdir(parents=True, exist_ok=True)
-    (directory / "resources/fonts/dejavu.css").touch()
+    # The style sheet imports this file, which the Javadoc jars lack.
+    (directory / "resource-files/fonts").mkdir(parents=True, exist_ok=True)
+    (directory / "resource-files/fonts/dejavu.css").touch()
 
 
 def write_search_worker(site):
