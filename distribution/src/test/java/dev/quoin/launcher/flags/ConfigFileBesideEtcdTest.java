@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ConfigFileBesideEtcdTest {
     private static final String KEY = "election-timeout";
     private static final String LINE = KEY + ": 60000\n";
-    private static final Pattern OUTCOME =
-            Pattern.compile("election-timeout\\[\\d+ms\\] is too long|error converting YAML to JSON");
+    private static final Pattern OUTCOME = Pattern.compile("election-timeout\\[\\d+ms\\] is too long");
+    private static final Pattern UNREADABLE = Pattern.compile("error converting YAML to JSON|save it as UTF-8");
     private static final Pattern WRONG_TYPE = Pattern.compile("cannot unmarshal|line \\d+: invalid [a-z.-]+: expected");
 
     @TempDir
@@ -110,6 +110,8 @@ class ConfigFileBesideEtcdTest {
     private static String outcome(String log) {
         if (WRONG_TYPE.matcher(log).find()) {
             return "a value of the wrong type";
+        } else if (UNREADABLE.matcher(log).find()) {
+            return "a file that is no YAML";
         }
         Matcher outcome = OUTCOME.matcher(log);
         assertThat(outcome.find()).as(log).isTrue();
