@@ -56,8 +56,11 @@ final class RefilledLogTest {
         int loser = follower();
         await(() -> hasAll(members.get(loser)));
         older = backends.get(loser).copy();
-        put("late");
-        await(() -> hasAll(members.get(loser)));
+        // One at a time: a follower that takes all in one batch writes no hard state between them.
+        for (int i = 0; i < PUTS; i++) {
+            members.get(0).putAndWait("late" + i, "v" + i);
+            await(() -> hasAll(members.get(loser)));
+        }
         WiredMember stopped = members.remove(loser);
         name = stopped.name;
         last = stopped.applied();

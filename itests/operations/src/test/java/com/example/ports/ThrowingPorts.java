@@ -1,20 +1,17 @@
 package com.example.ports;
 
-import java.util.Map;
-import java.util.function.BooleanSupplier;
+import dev.quoin.api.endpoint.PortsOpen;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
 
 /** Throws when it is asked whether its ports are open. */
 public final class ThrowingPorts implements BundleActivator {
     @Override
     public void start(BundleContext context) {
-        BooleanSupplier open = () -> {
+        PortsOpen open = () -> {
             throw new IllegalStateException("no answer about the ports");
         };
-        context.registerService(
-                BooleanSupplier.class, open, FrameworkUtil.asDictionary(Map.of("quoin.role", "ports-open")));
+        context.registerService(PortsOpen.class, open, null);
     }
 
     @Override

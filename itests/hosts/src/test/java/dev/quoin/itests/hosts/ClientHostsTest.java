@@ -83,7 +83,10 @@ final class ClientHostsTest {
                 .map(type ->
                         type.getProtectionDomain().getCodeSource().getLocation().toString())
                 .forEach(location -> libraries.add(Path.of(URI.create(location))));
-        check(HostProject.copy(CHECK, directory).java("-cp", classPath(libraries), "ClientCheck.java"));
+        HostProject host = HostProject.copy(CHECK, directory);
+        // Java runs a source file only from the directory of its package.
+        host.add(CHECK, "example");
+        check(host.java("-cp", classPath(libraries), "example/ClientCheck.java"));
     }
 
     @Test

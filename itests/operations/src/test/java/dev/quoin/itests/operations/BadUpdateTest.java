@@ -130,8 +130,11 @@ final class BadUpdateTest {
     @Test
     void aVersionThatMakesTheCheckThrowIsTakenBack() throws IOException {
         String name = "com.example.ports";
-        Map<String, String> throwing =
-                Map.of("Import-Package", "org.osgi.framework", "Bundle-Activator", name + ".ThrowingPorts");
+        Map<String, String> throwing = Map.of(
+                "Import-Package",
+                "dev.quoin.api.endpoint,org.osgi.framework",
+                "Bundle-Activator",
+                name + ".ThrowingPorts");
         Path good = ThirdParty.pack(directory, name, "1.0.0", Map.of(), Map.of());
         Path bad = ThirdParty.pack(directory, name, VERSION, throwing, Map.of());
         member.quoin("bundle", "install", good.toString());
