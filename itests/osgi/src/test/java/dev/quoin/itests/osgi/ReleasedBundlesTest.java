@@ -137,7 +137,10 @@ final class ReleasedBundlesTest {
 
     private static String symbolicName(String name) throws IOException {
         try (JarFile jar = new JarFile(jar(name).toFile())) {
-            return jar.getManifest().getMainAttributes().getValue("Bundle-SymbolicName");
+            return jar.getManifest()
+                    .getMainAttributes()
+                    .getValue("Bundle-SymbolicName")
+                    .replaceFirst(";.*", "");
         }
     }
 
