@@ -11,7 +11,7 @@
   </parent>
   <artifactId>backend-contract</artifactId>
   <name>Quoin backend-contract</name>
-  <description>What every storage engine must pass, for the tests of an engine</description>
+  <description>What every storage engine, and every provider of the disk, the WAL or snapshot files, must pass</description>
 
   <properties>
     <!-- It is compiled against the oldest JUnit that it supports. -->
@@ -36,6 +36,35 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>wal</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>snapshot</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>rpc</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <!-- The WAL and snapshot files use only its own codec. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -58,7 +87,36 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The disks that crash are compiled from env's sources, because its jar of tests is empty in a build without tests. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.sourceDirectory}</root>
+                <root>${project.basedir}/../../bundles/env/src/test/java</root>
+              </compileSourceRoots>
+              <excludes>
+                <exclude>dev/quoin/env/*.java</exclude>
+                <exclude>**/*Test.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- For the classes of env's fixtures, which are not promised and so not documented. -->
+          <additionalDependencies>
+            <additionalDependency>
+              <groupId>dev.quoin</groupId>
+              <artifactId>backend-contract</artifactId>
+              <version>${project.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.env.fixture.FileLocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -37,49 +35,6 @@ class LocalDiskTest {
         } finally {
             Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwx------"));
         }
-    }
-
-    @Test
-    void makesFilesAndDirectoriesThatOnlyTheOwnerCanRead() throws IOException {
-        disk.createDirectories(dir.resolve("a/b"));
-        disk.create(dir.resolve("a/b/f")).close();
-
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("a"))))
-                .isEqualTo("rwx------");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("a/b"))))
-                .isEqualTo("rwx------");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("a/b/f"))))
-                .isEqualTo("rw-------");
-    }
-
-    @Test
-    void readsBackWhatItWrote() throws IOException {
-        try (DiskFile file = disk.create(dir.resolve("f"))) {
-            file.write(bytes("hello"), 3);
-            file.sync();
-        }
-        try (DiskFile file = disk.openReadOnly(dir.resolve("f"))) {
-            ByteBuffer target = ByteBuffer.allocate(16);
-            assertThat(file.size()).isEqualTo(8);
-            assertThat(file.read(target, 0)).isEqualTo(8);
-            assertThat(target.array()).startsWith(0, 0, 0, 'h', 'e', 'l', 'l', 'o');
-            assertThat(file.read(ByteBuffer.allocate(1), 8)).isEqualTo(-1);
-        }
-    }
-
-    @Test
-    void appendsBehindWhatIsThere() throws IOException {
-        try (DiskFile file = disk.create(dir.resolve("f"))) {
-            file.write(bytes("ab"), 0);
-            WritableByteChannel end = file.appender();
-            assertThat(end.write(bytes("cd"))).isEqualTo(2);
-            assertThat(end.write(bytes("e"))).isEqualTo(1);
-            end.close();
-            assertThat(end.isOpen()).isFalse();
-            assertThatThrownBy(() -> end.write(bytes("f"))).isInstanceOf(ClosedChannelException.class);
-            file.sync();
-        }
-        assertThat(Files.readString(dir.resolve("f"))).isEqualTo("abcde");
     }
 
     @Test
@@ -114,18 +69,6 @@ class LocalDiskTest {
 
         assertThatThrownBy(() -> disk.create(dir.resolve("f"))).isInstanceOf(FileAlreadyExistsException.class);
         assertThatThrownBy(() -> disk.open(dir.resolve("g"))).isInstanceOf(NoSuchFileException.class);
-    }
-
-    @Test
-    void renameReplacesTheTarget() throws IOException {
-        Files.writeString(dir.resolve("old"), "old");
-        Files.writeString(dir.resolve("new"), "new");
-
-        disk.rename(dir.resolve("new"), dir.resolve("old"));
-        disk.syncDirectory(dir);
-
-        assertThat(disk.list(dir)).containsExactly("old");
-        assertThat(Files.readString(dir.resolve("old"))).isEqualTo("new");
     }
 
     @Test
@@ -167,56 +110,16 @@ class LocalDiskTest {
     }
 
     @Test
-    void deletesDirectoriesWithAllTheyHold() throws IOException {
-        disk.createDirectories(dir.resolve("a/b"));
-        disk.create(dir.resolve("a/b/f")).close();
-
-        disk.delete(dir.resolve("a"));
-        disk.delete(dir.resolve("a"));
-
-        assertThat(disk.exists(dir.resolve("a"))).isFalse();
-    }
-
-    @Test
-    void listsNamesInOrderAndNothingWhereThereIsNoDirectory() throws IOException {
-        disk.create(dir.resolve("b")).close();
-        disk.create(dir.resolve("a")).close();
-
-        assertThat(disk.list(dir)).containsExactly("a", "b");
-        assertThat(disk.list(dir.resolve("none"))).isEmpty();
-        assertThat(disk.usableBytes(dir.resolve("none/at/all"))).isPositive();
-    }
-
-    @Test
-    void locksAFileForOneHolderAtATime() throws IOException {
+    void theHolderOfALockMayAskForItAgain() throws IOException {
         try (DiskFile first = disk.create(dir.resolve("f"));
                 DiskFile second = disk.open(dir.resolve("f"))) {
             assertThat(first.tryLock()).isTrue();
             assertThat(first.tryLock()).isTrue();
             assertThat(second.tryLock()).isFalse();
         }
-        try (DiskFile third = disk.open(dir.resolve("f"))) {
-            assertThat(third.tryLock()).isTrue();
-        }
     }
 
     private static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Test
-    void aLockSurvivesOtherOpenersInThisProcess(@TempDir Path in) throws Exception {
-        LocalDisk local = new LocalDisk();
-        Path path = in.resolve("segment");
-        try (DiskFile holder = local.create(in.resolve("prepared"))) {
-            assertThat(holder.tryLock()).isTrue();
-            local.rename(in.resolve("prepared"), path);
-            local.openReadOnly(path).close();
-            try (DiskFile second = local.open(path)) {
-                assertThat(second.tryLock()).isFalse();
-            }
-            assertThat(FileLocks.held(path)).isTrue();
-        }
-        assertThat(FileLocks.held(path)).isFalse();
     }
 }

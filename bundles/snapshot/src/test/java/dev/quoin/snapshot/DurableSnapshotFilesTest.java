@@ -45,27 +45,6 @@ class DurableSnapshotFilesTest {
     }
 
     @Test
-    void readsBackWhatItSaved() throws IOException {
-        ConfState members = new ConfState(List.of(1L, -2L), List.of(3L), List.of(4L), List.of(5L), true);
-        Snapshot saved = new Snapshot(new SnapshotMetadata(members, 7, 2), "{}".getBytes(UTF_8));
-        files.save(directory, saved);
-        assertThat(files.newest(directory, List.of(mark(2, 7)))).contains(saved);
-    }
-
-    @Test
-    void takesTheNewestThatHasAMark() throws IOException {
-        for (int index = 10; index <= 40; index += 10) {
-            files.save(directory, snapshot(index / 20, index));
-        }
-        assertThat(files.newest(directory, List.of(mark(0, 10), mark(1, 30), mark(1, 40))))
-                .contains(snapshot(1, 30));
-        assertThat(files.newest(directory, List.of(mark(0, 10)))).contains(snapshot(0, 10));
-        assertThat(files.newest(directory, List.of())).isEmpty();
-        assertThat(files.newest(directory.resolve("missing"), List.of(mark(1, 30))))
-                .isEmpty();
-    }
-
-    @Test
     void setsDamagedFilesAsideAndGoesOn() throws IOException {
         files.save(directory, snapshot(1, 1));
         files.save(directory, snapshot(1, 2));

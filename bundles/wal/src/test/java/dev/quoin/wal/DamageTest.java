@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.LogWorkload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,7 +23,7 @@ class DamageTest {
     private static final long SEGMENT_BYTES = 2048;
 
     private final Fixture fixture = new Fixture(SEGMENT_BYTES);
-    private final Workload workload = new Workload(42, 24);
+    private final LogWorkload workload = new LogWorkload(42, 24);
     private final List<Path> segments = new ArrayList<>();
 
     @BeforeEach
@@ -76,7 +77,7 @@ class DamageTest {
                 CrashableDisk disk = copy();
                 disk.overwrite(segment, at, new byte[Frame.SECTOR_BYTES]);
                 try {
-                    Workload.State found = Workload.reopen(fixture.directory(disk));
+                    LogWorkload.State found = Fixture.reopen(fixture.directory(disk));
                     assertThat(workload.holdsPrefix(found))
                             .as("%s sector at %d: %s", segment, at, found)
                             .isTrue();
@@ -102,7 +103,7 @@ class DamageTest {
     /** 1 for a refusal, 0 for the same content; anything else fails. */
     private int opensToTheSameOrIsRefused(CrashableDisk disk, String context) throws IOException {
         try {
-            Workload.State found = Workload.reopen(fixture.directory(disk));
+            LogWorkload.State found = Fixture.reopen(fixture.directory(disk));
             assertThat(found).as(context).isEqualTo(workload.last());
             return 0;
         } catch (WalException refusal) {

@@ -8,6 +8,7 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.LogWorkload;
 import dev.quoin.env.fixture.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,7 @@ final class Fixture {
     static final Path MEMBER = Path.of("/member");
     static final Path DIR = MEMBER.resolve("wal");
     static final byte[] METADATA = "metadata of this log".getBytes(StandardCharsets.US_ASCII);
-    static final long VOTE = 0x8211f1d0f64f3269L;
+    static final long VOTE = LogWorkload.VOTE;
 
     final CrashableDisk disk = new CrashableDisk();
     final long segmentBytes;
@@ -64,6 +65,12 @@ final class Fixture {
         }
     }
 
+    static LogWorkload.State reopen(LogDirectory directory) throws IOException {
+        try (SegmentedLog log = directory.open(SnapshotMark.NONE)) {
+            return LogWorkload.State.of(log.takeContent());
+        }
+    }
+
     Path segment(long sequence, long index) {
         return new SegmentName(sequence, index).in(DIR);
     }
@@ -74,11 +81,7 @@ final class Fixture {
 
     /** An entry of {@code length} bytes none of which is zero. */
     static Entry entry(long term, long index, int length, Random random) {
-        byte[] data = new byte[length];
-        for (int i = 0; i < length; i++) {
-            data[i] = (byte) (1 + random.nextInt(255));
-        }
-        return new Entry(EntryType.NORMAL, term, index, data);
+        return LogWorkload.entry(term, index, length, random);
     }
 
     static HardState state(long term, long commit) {

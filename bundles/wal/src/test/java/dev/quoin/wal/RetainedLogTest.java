@@ -9,6 +9,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.env.fixture.Crash;
+import dev.quoin.env.fixture.LogWorkload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +47,12 @@ class RetainedLogTest {
                 log.saveMark(mark);
             }
             log.leaveOpen(all.subList(random.nextInt((int) mark.index() + 1), all.size()));
-            Workload.State inFiles = inFiles(mark);
+            LogWorkload.State inFiles = inFiles(mark);
 
             assertThat(directory.newestMark()).contains(mark);
             log = directory.open(mark);
 
-            Workload.State left = Workload.State.of(log.takeContent());
+            LogWorkload.State left = LogWorkload.State.of(log.takeContent());
             assertThat(left).isEqualTo(inFiles);
             assertThat(left.entries())
                     .as("the same objects: nothing was read")
@@ -62,10 +63,10 @@ class RetainedLogTest {
         assertThat(fixture.reopened().entries()).isEqualTo(all);
     }
 
-    private Workload.State inFiles(SnapshotMark mark) throws IOException {
+    private LogWorkload.State inFiles(SnapshotMark mark) throws IOException {
         try (SegmentedLog copy = fixture.directory(fixture.disk.crashed(Crash.KEEP_UNSYNCED, new Random(0)))
                 .open(mark)) {
-            return Workload.State.of(copy.takeContent());
+            return LogWorkload.State.of(copy.takeContent());
         }
     }
 
@@ -78,7 +79,7 @@ class RetainedLogTest {
 
         log.leaveOpen(entries.stream().filter(entry -> entry.index() != missing).toList());
 
-        assertThat(Workload.State.of(fixture.reopened()).entries()).isEqualTo(entries);
+        assertThat(LogWorkload.State.of(fixture.reopened()).entries()).isEqualTo(entries);
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.quoin.api.wal.WalException;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.env.fixture.LogWorkload;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.MalformedMessageException;
@@ -37,7 +38,7 @@ class SalvageTest {
     private static final long SEGMENT_BYTES = 1024;
 
     private final Fixture fixture = new Fixture(SEGMENT_BYTES);
-    private final Workload workload = new Workload(7, 40);
+    private final LogWorkload workload = new LogWorkload(7, 40);
 
     /** All records of the log in order, with what the log was before each. */
     private final List<Framed> records = new ArrayList<>();

@@ -3,6 +3,7 @@ package dev.quoin.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.env.fixture.LogWorkload;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import java.io.IOException;
@@ -97,7 +98,7 @@ class SegmentFormTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void noStateIsBehindFewerEntriesThanItSaysAreCommitted(long seed) throws IOException {
         try (SegmentedLog log = fixture.create()) {
-            new Workload(seed, 200).run(log);
+            new LogWorkload(seed, 200).run(log);
         }
         long last = 0;
         int states = 0;

@@ -27,31 +27,11 @@ class SegmentedLogTest {
     private final Fixture fixture = new Fixture(4096);
 
     @Test
-    void givesBackWhatWasSaved() throws IOException {
+    void newLogIsOneSegment() throws IOException {
         try (SegmentedLog log = fixture.create()) {
-            log.save(state(1, 0), List.of(entry(1, 1, "a"), entry(1, 2, "")));
-            log.save(state(2, 2), List.of(entry(2, 3, "c")));
+            assertThat(log.bytesWritten()).isPositive();
         }
-
-        LogContent content = fixture.reopened();
-
-        assertThat(content.metadata()).isEqualTo(Fixture.METADATA);
-        assertThat(content.hardState()).isEqualTo(state(2, 2));
-        assertThat(content.entries()).containsExactly(entry(1, 1, "a"), entry(1, 2, ""), entry(2, 3, "c"));
-    }
-
-    @Test
-    void newLogIsEmptyAndExists() throws IOException {
-        assertThat(fixture.directory().holdsLog()).isFalse();
-        try (SegmentedLog log = fixture.create()) {
-            LogContent content = log.takeContent();
-            assertThat(content.hardState()).isEqualTo(HardState.EMPTY);
-            assertThat(content.entries()).isEmpty();
-            assertThatThrownBy(log::takeContent).isInstanceOf(IllegalStateException.class);
-        }
-        assertThat(fixture.directory().holdsLog()).isTrue();
         assertThat(fixture.disk.list(Fixture.DIR)).containsExactly("0000000000000000-0000000000000000.wal");
-        assertThat(fixture.reopened().entries()).isEmpty();
     }
 
     @Test
@@ -74,28 +54,17 @@ class SegmentedLogTest {
     }
 
     @Test
-    void laterEntryReplacesTheTail() throws IOException {
-        try (SegmentedLog log = fixture.create()) {
-            log.save(state(1, 1), List.of(entry(1, 1, "a"), entry(1, 2, "b"), entry(1, 3, "c")));
-            log.save(state(2, 1), List.of(entry(2, 2, "B")));
-        }
-
-        assertThat(fixture.reopened().entries()).containsExactly(entry(1, 1, "a"), entry(2, 2, "B"));
-    }
-
-    @Test
-    void goesOnWhereItWasClosed() throws IOException {
+    void cutsAlsoIfItIsClosedAfterEachEntry() throws IOException {
         List<Entry> all = new ArrayList<>();
         fixture.create().close();
         for (int i = 1; i <= 300; i++) {
+            all.add(entry(1, i, "entry " + i));
             try (SegmentedLog log = fixture.directory().open(SnapshotMark.NONE)) {
-                assertThat(log.takeContent().entries()).isEqualTo(all);
-                Entry entry = entry(1, i, "entry " + i);
-                log.save(state(1, i), List.of(entry));
-                all.add(entry);
+                log.save(state(1, i), all.subList(i - 1, i));
             }
         }
         assertThat(SegmentName.list(fixture.disk, Fixture.DIR)).hasSizeGreaterThan(3);
+        assertThat(fixture.reopened().entries()).isEqualTo(all);
     }
 
     @Test
@@ -181,19 +150,6 @@ class SegmentedLogTest {
                 .hasMessageContaining("term");
     }
 
-    /** What a leader replaced stays replaced, though the replacing entry lies before the snapshot. */
-    @Test
-    void aTailThatAnEntryBeforeTheMarkReplacedIsGone() throws IOException {
-        SnapshotMark mark = new SnapshotMark(2, 1, null);
-        try (SegmentedLog log = fixture.create()) {
-            log.save(new HardState(2, 0, 1), List.of(entry(1, 1, "a"), entry(2, 2, "b"), entry(2, 3, "c")));
-            log.save(new HardState(3, 0, 2), List.of(entry(1, 2, "d")));
-            log.saveMark(mark);
-        }
-        assertThat(fixture.reopened(mark).entries()).isEmpty();
-        assertThat(fixture.reopened(SnapshotMark.NONE).entries()).containsExactly(entry(1, 1, "a"), entry(1, 2, "d"));
-    }
-
     /** A snapshot of another leader's log; where it is missing, the entries before it are not known. */
     @Test
     void aTailThatASnapshotReplacedIsGone() throws IOException {
@@ -231,19 +187,6 @@ class SegmentedLogTest {
             }
         }
         assertThat(SegmentName.list(fixture.disk, Fixture.DIR)).hasSizeGreaterThan(5);
-    }
-
-    @Test
-    void marksAboveTheCommitIndexAreNotGiven() throws IOException {
-        try (SegmentedLog log = fixture.create()) {
-            log.save(state(1, 1), List.of(entry(1, 1, "a")));
-            log.saveMark(new SnapshotMark(9, 1, null));
-            assertThat(fixture.directory().marks()).containsExactly(SnapshotMark.NONE);
-
-            log.save(state(1, 9), List.of());
-        }
-        assertThat(fixture.directory().marks()).hasSize(2);
-        assertThat(fixture.reopened(new SnapshotMark(9, 1, null)).entries()).isEmpty();
     }
 
     @Test
