@@ -29,6 +29,19 @@
       <artifactId>protobuf-java</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy</artifactId>
+      <version>1.18.18</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The compiler warns about the annotations of Byte Buddy if it lacks these. -->
+    <dependency>
+      <groupId>com.github.spotbugs</groupId>
+      <artifactId>spotbugs-annotations</artifactId>
+      <version>4.10.5</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

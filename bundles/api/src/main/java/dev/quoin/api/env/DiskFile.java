@@ -28,7 +28,7 @@ public interface DiskFile extends AutoCloseable {
 
     /**
      * Returns a channel that appends to the file. The channel tracks its own position, so nothing else may append while
-     * it is in use. Closing the channel leaves the file open.
+     * it is in use. Closing the channel leaves the file open. A member does not call this method: all its bytes pass {@link #write}.
      */
     default WritableByteChannel appender() throws IOException {
         return new FileEnd(this, size());

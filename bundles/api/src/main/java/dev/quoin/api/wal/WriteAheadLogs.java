@@ -10,6 +10,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * The service that creates, opens and repairs write-ahead logs. Any thread may call its methods, which block on disk
  * I/O. The caller closes each log that it creates or opens.
+ *
+ * <p>If a wrapper does not implement a default method, the member calls that method on the provider below the wrapper. The default
+ * repairs say that they are not implemented by the cause of their exception, an {@link UnsupportedOperationException}.
  */
 @ConsumerType
 public interface WriteAheadLogs {
@@ -71,7 +74,8 @@ public interface WriteAheadLogs {
      * @throws WalException if the damage cannot be skipped safely; the message says why
      */
     default SalvagedLog salvage(Path directory, SnapshotMark from) throws IOException {
-        throw new WalException(directory + ": this log cannot be read around damage");
+        throw new WalException(
+                directory + ": this log cannot be read around damage", new UnsupportedOperationException());
     }
 
     /**
@@ -84,7 +88,7 @@ public interface WriteAheadLogs {
      * @throws WalException if the log cannot be salvaged, or an entry after the snapshot is lost
      */
     default void beginAnew(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        throw new WalException(directory + ": this log cannot be begun again");
+        throw new WalException(directory + ": this log cannot be begun again", new UnsupportedOperationException());
     }
 
     /**
@@ -96,6 +100,6 @@ public interface WriteAheadLogs {
      * @throws WalException if the log cannot be salvaged
      */
     default void beginBehind(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        throw new WalException(directory + ": this log cannot be begun again");
+        throw new WalException(directory + ": this log cannot be begun again", new UnsupportedOperationException());
     }
 }
