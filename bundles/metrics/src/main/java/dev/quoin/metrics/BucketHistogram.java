@@ -1,6 +1,7 @@
 package dev.quoin.metrics;
 
 import dev.quoin.api.metrics.Histogram;
+import java.util.Arrays;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,8 +21,11 @@ final class BucketHistogram implements Histogram, Series {
                 throw new IllegalArgumentException("bounds must ascend: " + bounds[i - 1] + ", " + bounds[i]);
             }
         }
-        this.bounds = bounds.clone();
-        this.counts = new LongAdder[bounds.length + 1];
+        // The bucket +Inf is always printed, and must not be printed twice.
+        this.bounds = Arrays.stream(bounds)
+                .filter(bound -> bound < Double.POSITIVE_INFINITY)
+                .toArray();
+        this.counts = new LongAdder[this.bounds.length + 1];
         for (int i = 0; i < counts.length; i++) {
             counts[i] = new LongAdder();
         }

@@ -1,6 +1,7 @@
 package dev.quoin.metrics;
 
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.metrics.Meters;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -11,16 +12,16 @@ import java.lang.management.ManagementFactory;
  */
 final class JvmReadings {
 
-    void register(Registry registry) {
+    void register(Meters meters) {
         String memory = "jvm_memory_used_bytes";
         String memoryHelp = "Memory in use, in bytes.";
-        registry.gauge(
+        meters.gauge(
                 memory,
                 memoryHelp,
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
                 "area",
                 "heap");
-        registry.gauge(
+        meters.gauge(
                 memory,
                 memoryHelp,
                 () -> ManagementFactory.getMemoryMXBean()
@@ -28,13 +29,13 @@ final class JvmReadings {
                         .getUsed(),
                 "area",
                 "nonheap");
-        registry.gauge(
+        meters.gauge(
                 "jvm_memory_max_bytes",
                 "Limit of the heap, in bytes.",
                 () -> Runtime.getRuntime().maxMemory(),
                 "area",
                 "heap");
-        registry.gauge(
+        meters.gauge(
                 "jvm_buffer_pool_used_bytes",
                 "Memory of direct buffers, in bytes.",
                 () -> ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
@@ -44,26 +45,25 @@ final class JvmReadings {
                 "pool",
                 "direct");
         MemoryBudget budget = MemoryBudget.PROCESS;
-        registry.gauge(
-                "quoin_memory_budget_bytes", "The memory that clients may make this process hold.", budget::limit);
-        registry.gauge("quoin_memory_budget_used_bytes", "The part of the memory budget that is in use.", budget::used);
-        registry.gauge(
+        meters.gauge("quoin_memory_budget_bytes", "The memory that clients may make this process hold.", budget::limit);
+        meters.gauge("quoin_memory_budget_used_bytes", "The part of the memory budget that is in use.", budget::used);
+        meters.gauge(
                 "quoin_memory_budget_waiting_calls", "Calls that wait for room in the memory budget.", budget::waiting);
-        registry.counter(
+        meters.counter(
                 "quoin_memory_budget_refused_total",
                 "Requests that were refused or cut off for lack of memory.",
                 budget::refusals);
-        registry.gauge(
+        meters.gauge(
                 "jvm_threads_current",
                 "Live threads.",
                 () -> ManagementFactory.getThreadMXBean().getThreadCount());
-        registry.counter(
+        meters.counter(
                 "jvm_gc_collections_total",
                 "Collections by all collectors.",
                 () -> ManagementFactory.getGarbageCollectorMXBeans().stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                         .sum());
-        registry.counter(
+        meters.counter(
                 "jvm_gc_collection_seconds_total",
                 "Time that all collectors took, in seconds.",
                 () -> ManagementFactory.getGarbageCollectorMXBeans().stream()

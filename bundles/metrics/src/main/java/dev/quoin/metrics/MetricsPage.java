@@ -3,6 +3,7 @@ package dev.quoin.metrics;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Counter;
+import dev.quoin.api.metrics.RelayedMeters;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,10 @@ final class MetricsPage {
     private static final String SCRAPES_HELP = "Scrapes by status of the answer.";
 
     private final Registry registry;
+
+    /** Relayed, so that a scrape does not fail if a plugin has taken one of the names. */
+    private final RelayedMeters own = new RelayedMeters();
+
     private final Path proc;
     private final AtomicInteger inFlight = new AtomicInteger();
     private boolean prepared;
@@ -28,6 +33,7 @@ final class MetricsPage {
     MetricsPage(Registry registry, Path proc) {
         this.registry = registry;
         this.proc = proc;
+        own.bind(registry);
     }
 
     void answer(HttpRequest request, HttpResponder responder) {
@@ -52,16 +58,16 @@ final class MetricsPage {
             return;
         }
         prepared = true;
-        new ProcessReadings(proc).register(registry);
-        new JvmReadings().register(registry);
-        registry.gauge("promhttp_metric_handler_requests_in_flight", "Scrapes being answered.", inFlight::get);
+        new ProcessReadings(proc).register(own);
+        new JvmReadings().register(own);
+        own.gauge("promhttp_metric_handler_requests_in_flight", "Scrapes being answered.", inFlight::get);
         for (String status : List.of("200", "500", "503")) {
             scrapes(status);
         }
     }
 
     private Counter scrapes(String status) {
-        return registry.counter(SCRAPES, SCRAPES_HELP, "code", status);
+        return own.counter(SCRAPES, SCRAPES_HELP, "code", status);
     }
 
     private static boolean acceptsGzip(HttpRequest request) {

@@ -1,5 +1,6 @@
 package dev.quoin.metrics;
 
+import dev.quoin.api.metrics.Meters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,33 +32,33 @@ final class ProcessReadings {
         this.proc = proc;
     }
 
-    void register(Registry registry) {
+    void register(Meters meters) {
         if (!Files.isReadable(proc.resolve("self/stat"))) {
             return;
         }
-        registry.counter("process_cpu_seconds_total", "CPU time that this process took, in seconds.", this::cpuSeconds);
-        registry.gauge("process_open_fds", "Open file descriptors.", this::openFiles);
-        registry.gauge("process_max_fds", "Limit of open file descriptors.", () -> limit("Max open files"));
-        registry.gauge(
+        meters.counter("process_cpu_seconds_total", "CPU time that this process took, in seconds.", this::cpuSeconds);
+        meters.gauge("process_open_fds", "Open file descriptors.", this::openFiles);
+        meters.gauge("process_max_fds", "Limit of open file descriptors.", () -> limit("Max open files"));
+        meters.gauge(
                 "process_resident_memory_bytes", "Memory of this process in RAM, in bytes.", () -> status("VmRSS:"));
-        registry.gauge(
+        meters.gauge(
                 "process_virtual_memory_bytes", "Address space of this process, in bytes.", () -> status("VmSize:"));
-        registry.gauge(
+        meters.gauge(
                 "process_virtual_memory_max_bytes",
                 "Limit of the address space, in bytes.",
                 () -> limit("Max address space"));
-        registry.gauge(
+        meters.gauge(
                 "process_start_time_seconds",
                 "When this process began, in seconds since 1970-01-01 UTC.",
                 this::startSeconds);
-        registry.gauge("os_fd_used", "Open file descriptors.", this::openFiles);
-        registry.gauge("os_fd_limit", "Limit of open file descriptors.", () -> limit("Max open files"));
+        meters.gauge("os_fd_used", "Open file descriptors.", this::openFiles);
+        meters.gauge("os_fd_limit", "Limit of open file descriptors.", () -> limit("Max open files"));
         if (Files.isReadable(proc.resolve("self/net/netstat"))) {
-            registry.counter(
+            meters.counter(
                     "process_network_receive_bytes_total",
                     "Bytes received in the network namespace of this process.",
                     () -> network("InOctets"));
-            registry.counter(
+            meters.counter(
                     "process_network_transmit_bytes_total",
                     "Bytes sent in the network namespace of this process.",
                     () -> network("OutOctets"));

@@ -10,14 +10,19 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.itests.support.fake.FakeResponder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.osgi.framework.Bundle;
 
 class MetricsPageTest {
 
@@ -116,6 +121,89 @@ class MetricsPageTest {
         assertThatThrownBy(() -> registry.counter("c", "C.").add(-1)).hasMessageContaining("never goes down");
         assertThatThrownBy(() -> registry.histogram("h", "H.", new double[] {2, 1}))
                 .hasMessageContaining("ascend");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"content-type", "", "1st", "a:b", "a b", "größe", "a\n", "__name__"})
+    void refusesALabelThatPrometheusCannotReadAndKeepsNothingOfIt(String label) {
+        assertThatThrownBy(() -> registry.counter("m", "M.", label, "x")).hasMessageEndingWith("named " + label);
+        assertThatThrownBy(() -> registry.gauge("m", "M.", () -> 1, label, "x")).hasMessageEndingWith("named " + label);
+        assertThatThrownBy(() -> registry.histogram("m", "M.", new double[] {1}, label, "x"))
+                .hasMessageEndingWith("named " + label);
+
+        registry.gauge("m", "Other.", () -> 1, "_Good_1", "x", "le", "1");
+        assertThat(page()).isEqualTo("# HELP m Other.\n# TYPE m gauge\nm{_Good_1=\"x\",le=\"1\"} 1\n");
+    }
+
+    @Test
+    void refusesNullAtOnceAndNotAtEveryScrape() {
+        assertThatThrownBy(() -> registry.counter("m", null)).hasMessage("m has no help text");
+        assertThatThrownBy(() -> registry.gauge("m", "M.", null)).hasMessage("m has no supplier");
+        assertThatThrownBy(() -> registry.counter("m", "M.", "a", null)).hasMessage("label a has no value");
+
+        assertThat(page()).isEmpty();
+    }
+
+    @Test
+    void printsNoSampleOfAHistogramTwice() {
+        registry.counter("taken_count", "Taken.");
+        registry.histogram("h", "H.", new double[] {1, Double.POSITIVE_INFINITY})
+                .observe(2);
+
+        assertThatThrownBy(() -> registry.histogram("taken", "H.", new double[] {1}))
+                .hasMessageContaining("taken_count");
+        assertThatThrownBy(() -> registry.gauge("h_sum", "G.", () -> 1)).hasMessageContaining("belongs to a histogram");
+        assertThatThrownBy(() -> registry.histogram("h", "H.", new double[] {1}, "le", "1"))
+                .hasMessageEndingWith("named le");
+        registry.counter("taken_count_sum", "No histogram has this name.");
+        assertThat(page()).containsOnlyOnce("+Inf").contains("h_bucket{le=\"+Inf\"} 1\n");
+    }
+
+    @Test
+    void answersAlthoughAPluginHasTakenThePagesOwnNames() {
+        registry.counter("jvm_memory_used_bytes", "Taken.");
+        registry.counter("promhttp_metric_handler_requests_total", "Taken.", () -> 7, "code", "200");
+
+        assertThat(scrape(Map.of()).text()).contains("promhttp_metric_handler_requests_in_flight 1\n");
+    }
+
+    @Test
+    void keepsABundlesCountsThroughARestartAndNothingAfterItsUninstall() {
+        AtomicInteger state = new AtomicInteger(Bundle.ACTIVE);
+        User plugin = user(state);
+        BundleMeters first = new BundleMeters(registry, plugin);
+        first.counter("own", "Own.").increment();
+        first.histogram("h", "H.", new double[] {1});
+        first.gauge("g", "G.", () -> 1);
+        first.counter("shared", "Shared.").increment();
+        Meters other = new BundleMeters(registry, user(new AtomicInteger(Bundle.ACTIVE)));
+        other.counter("shared", "Shared.").increment();
+
+        first.release();
+        state.set(Bundle.RESOLVED);
+        assertThat(page()).contains("\nown 1\n", "\nh_count 0\n").doesNotContain("gauge");
+        BundleMeters second = new BundleMeters(registry, plugin);
+        second.counter("own", "Own.").increment();
+        second.counter("g", "A counter now.");
+        assertThat(page()).contains("\nown 2\n", "# HELP g A counter now.\n");
+
+        second.release();
+        state.set(Bundle.UNINSTALLED);
+        assertThat(page()).isEqualTo("# HELP shared Shared.\n# TYPE shared counter\nshared 2\n");
+        other.gauge("own", "A gauge now.", () -> 5);
+        assertThat(page()).contains("# TYPE own gauge\nown 5\n");
+    }
+
+    private static User user(AtomicInteger state) {
+        return new User((Bundle) Proxy.newProxyInstance(
+                Bundle.class.getClassLoader(),
+                new Class<?>[] {Bundle.class},
+                (bundle, method, arguments) -> switch (method.getName()) {
+                    case "getState" -> state.get();
+                    case "hashCode" -> System.identityHashCode(bundle);
+                    case "equals" -> bundle == arguments[0];
+                    default -> throw new UnsupportedOperationException(method.getName());
+                }));
     }
 
     @Test

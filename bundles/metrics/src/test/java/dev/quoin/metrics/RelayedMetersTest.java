@@ -58,10 +58,10 @@ class RelayedMetersTest {
     @Test
     void theGaugesOfABundleGoWithIt() {
         ScrapedMeters all = new ScrapedMeters();
-        BundleMeters going = new BundleMeters(all);
+        BundleMeters going = new BundleMeters(all.registry, User.SELF);
         going.gauge("going", "G.", () -> 1);
         going.counter("kept_total", "K.").increment();
-        new BundleMeters(all).gauge("staying", "S.", () -> 2);
+        new BundleMeters(all.registry, User.SELF).gauge("staying", "S.", () -> 2);
         going.release();
         going.gauge("late", "L.", () -> 3);
         assertThat(page(all.registry)).contains("staying 2", "kept_total 1").doesNotContain("going", "late");
