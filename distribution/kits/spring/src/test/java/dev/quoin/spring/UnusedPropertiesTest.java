@@ -112,7 +112,7 @@ final class UnusedPropertiesTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void aListedCopySaysThatItUsesItsMemberAndASecondContextIsToldOfTheFirst(CapturedOutput log) {
         ApplicationContextRunner listed = runner.withPropertyValues(
                 "quoin.members=a=http://127.0.0.1:" + Ports.freeWithPortBelow(),

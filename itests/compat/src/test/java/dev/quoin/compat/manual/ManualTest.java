@@ -43,6 +43,7 @@ class ManualTest {
     }
 
     @Test
+    @Tag("long")
     void clustering() throws Exception {
         clustering(false);
     }

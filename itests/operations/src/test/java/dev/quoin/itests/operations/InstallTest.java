@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ final class InstallTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void aThirdPartysEngineIsInstalledUsedKeptAndUninstalled() throws IOException {
         // Longer than a socket's path may be.
         Path data = directory.resolve("a data directory " + "d".repeat(159));

@@ -62,6 +62,7 @@ final class CoreServicesTest {
     }
 
     @Test
+    @Tag("long")
     void theExampleIsInstalledIntoAServingMember() throws Exception {
         try (Server member = Server.startEmbedded(Server.Kind.QUOIN, folder.resolve("data"));
                 Client client = new Client(member.clientPort())) {
