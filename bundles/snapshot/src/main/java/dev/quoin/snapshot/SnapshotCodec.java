@@ -4,6 +4,7 @@ import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.MetadataCodec;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -82,7 +83,8 @@ final class SnapshotCodec {
 
     /** Writes zeros and then the message; returns the message's checksum. */
     private static long append(DiskFile file, int zeros, ByteSource message) throws IOException {
-        OutputStream target = new BufferedOutputStream(Channels.newOutputStream(file.appender()), BUFFER_BYTES);
+        OutputStream target =
+                new BufferedOutputStream(Channels.newOutputStream(ForwardingDiskFile.appenderOf(file)), BUFFER_BYTES);
         target.write(new byte[zeros]);
         CRC32C crc = new CRC32C();
         message.writeTo(new CheckedOutputStream(target, crc));

@@ -3,6 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
@@ -160,7 +161,7 @@ public final class Checkpoints {
     /** Appends to a file at the store's copy rate, and syncs in pieces. */
     private WritableByteChannel throttled(DiskFile file, BackendSnapshot source, LongPredicate fits)
             throws IOException {
-        WritableByteChannel end = file.appender();
+        WritableByteChannel end = ForwardingDiskFile.appenderOf(file);
         return new WritableByteChannel() {
             private long unsynced;
 

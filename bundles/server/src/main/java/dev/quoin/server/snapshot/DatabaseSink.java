@@ -2,6 +2,7 @@ package dev.quoin.server.snapshot;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.snapshot.DigestChannel;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class DatabaseSink implements SnapshotSink {
 
     private DigestChannel channel() throws IOException {
         if (channel == null) {
-            channel = new DigestChannel(open().appender());
+            channel = new DigestChannel(ForwardingDiskFile.appenderOf(open()));
         }
         return channel;
     }

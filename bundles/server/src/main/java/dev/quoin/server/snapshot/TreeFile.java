@@ -4,6 +4,7 @@ import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,8 @@ record TreeFile(Disk disk, Path path, long size) implements StoredBytes {
     static TreeFile write(Disk disk, Path path, ByteSource json) throws IOException {
         disk.delete(path);
         try (DiskFile file = disk.create(path)) {
-            OutputStream target = new BufferedOutputStream(Channels.newOutputStream(file.appender()), BUFFER_BYTES);
+            OutputStream target = new BufferedOutputStream(
+                    Channels.newOutputStream(ForwardingDiskFile.appenderOf(file)), BUFFER_BYTES);
             json.writeTo(target);
             target.flush();
             return new TreeFile(disk, path, file.size());

@@ -5,6 +5,7 @@ import static dev.quoin.snapshot.bbolt.PageFormat.PAGE_BYTES;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,7 +53,7 @@ public final class LaidOutImage implements DatabaseImage {
         ByteBuffer metas =
                 ByteBuffer.allocate((int) PageFormat.FIRST_PAGE * PAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         target.write(metas.duplicate(), 0);
-        PageWriter writer = new PageWriter(target.appender(), progress);
+        PageWriter writer = new PageWriter(ForwardingDiskFile.appenderOf(target), progress);
         long root = placeAll(snapshot, writer);
         writer.flush();
         for (int id = 0; id < PageFormat.FIRST_PAGE; id++) {

@@ -112,6 +112,19 @@ final class ClassesTest {
                 .isEmpty();
     }
 
+    /** A wrapper of a file may forward that method past its own {@code write}. Use {@code ForwardingDiskFile.appenderOf}. */
+    @ParameterizedTest
+    @MethodSource("bundles")
+    void noFileIsAskedForItsAppender(BuiltBundle bundle) {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.quoin.api.forwarding")
+                .should()
+                .callMethod("dev.quoin.api.env.DiskFile", "appender")
+                .allowEmptyShould(true)
+                .check(classesOf(bundle));
+    }
+
     @Test
     void raftTouchesNothingOutside() throws IOException {
         noClasses()

@@ -7,6 +7,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.common.datadir.StoreSchema;
@@ -86,7 +87,7 @@ final class EditedDatabase implements BackendSnapshot {
                 // The digest covers the meta pages first, so the layout must be known in advance.
                 progress.step("Reading the database", 0);
                 DatabaseImage image = member.images().prepare(this);
-                var channel = new DigestChannel(target.appender());
+                var channel = new DigestChannel(ForwardingDiskFile.appenderOf(target));
                 image.writeTo(channel, progress.step("Writing the database", image.size()));
                 channel.finish();
             } else {

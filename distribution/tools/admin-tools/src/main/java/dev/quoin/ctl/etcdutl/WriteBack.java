@@ -3,6 +3,7 @@ package dev.quoin.ctl.etcdutl;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -144,7 +145,7 @@ final class WriteBack {
             DatabaseImage image = images.prepare(database);
             size = image.size();
             try (DiskFile file = disk.create(unfinished)) {
-                image.writeTo(file.appender(), written -> {});
+                image.writeTo(ForwardingDiskFile.appenderOf(file), written -> {});
                 file.sync();
             }
             Databases.verify(member, unfinished, database);

@@ -7,6 +7,7 @@ import com.google.common.hash.HashingOutputStream;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
@@ -57,7 +58,8 @@ public final class Snapshots {
         steps.begin("Reading the database", 0);
         DatabaseImage image = IMAGES.prepare(database);
         try (DiskFile target = new LocalDisk().create(file)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(target.appender()), 1 << 20);
+            OutputStream out =
+                    new BufferedOutputStream(Channels.newOutputStream(ForwardingDiskFile.appenderOf(target)), 1 << 20);
             HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), out);
             image.writeTo(Channels.newChannel(hashed), steps.begin("Writing the snapshot", image.size()));
             out.write(hashed.hash().asBytes());
