@@ -1,6 +1,7 @@
 package dev.quoin.server.providers;
 
 import dev.quoin.api.providers.CoreService;
+import dev.quoin.server.providers.Registrations.Rank;
 import dev.quoin.server.providers.Registrations.Registration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.Filter;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
@@ -21,18 +23,20 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 
 /** Compares the providers that the components of Quoin and of the providers' bundles have bound with the best ones. */
-record Bindings(Registrations registrations, ServiceComponentRuntime runtime) {
+record Bindings(Registrations registrations, ServiceComponentRuntime runtime, WrapperRanks ranks) {
 
     /**
      * An enabled component that refers to core services.
      *
-     * @param best for each such reference, the bundle of the best provider that the component can find
+     * @param upper whether it ranks above another wrapper of its bundle
+     * @param best for each such reference, the {@link #identity} of the best provider that the component can find
      * @param stale whether it is active with another provider
      * @param height greater for a component than for those that it may use
      */
     record Binding(
             ComponentDescriptionDTO component,
             boolean ofQuoin,
+            boolean upper,
             List<String> best,
             boolean active,
             boolean stale,
@@ -78,27 +82,61 @@ record Bindings(Registrations registrations, ServiceComponentRuntime runtime) {
                 .toList();
         List<String> best = new ArrayList<>();
         boolean stale = false;
+        boolean upper = false;
         for (ReferenceDTO reference : references) {
-            best.add(best(bundle, reference.interfaceName, reference.target)
-                    .map(ServiceReference::getBundle)
-                    .map(Registrations::name)
+            CoreService service = CoreService.ofType(reference.interfaceName).orElseThrow();
+            Rank rank = ranks.ofUpper(bundle, component, service, registrations.of(service))
+                    .orElse(null);
+            upper |= rank != null;
+            best.add(best(bundle, service, reference.target, rank)
+                    .flatMap(one -> Registrations.of(service, one))
+                    .map(one -> identity(service, one, rank != null))
                     .orElse(""));
             stale |= active.stream()
                     .flatMap(configuration -> Stream.of(configuration.satisfiedReferences))
                     .filter(satisfied -> satisfied.name.equals(reference.name))
-                    .anyMatch(satisfied -> best(bundle, reference.interfaceName, satisfied.target)
+                    .anyMatch(satisfied -> best(bundle, service, satisfied.target, rank)
                             .map(one -> (Long) one.getProperty(Constants.SERVICE_ID))
                             .filter(id -> Stream.of(satisfied.boundServices).noneMatch(bound -> bound.id == id))
                             .isPresent());
         }
         return new Binding(
-                component, Registrations.isQuoins(bundle), best, !active.isEmpty(), stale, height(bundle, component));
+                component,
+                Registrations.isQuoins(bundle),
+                upper,
+                best,
+                !active.isEmpty(),
+                stale,
+                height(bundle, component));
     }
 
-    private static Optional<ServiceReference<?>> best(Bundle user, String type, @Nullable String target) {
+    /**
+     * Names a provider, so that a component that uses it is restarted when the name changes. The service's ID is a part of it where the
+     * component would not find a new registration by itself: an upper wrapper gets no event, and among equal rankings the older one wins.
+     */
+    private String identity(CoreService service, Registration provider, boolean forUpper) {
+        boolean tied = registrations.of(service).stream()
+                .anyMatch(other -> other.rank().ranking() == provider.rank().ranking()
+                        && !other.rank().equals(provider.rank()));
+        return provider.rank().bundle()
+                + (forUpper || (tied && !provider.rank().own())
+                        ? "#" + provider.reference().getProperty(Constants.SERVICE_ID)
+                        : "");
+    }
+
+    /** Returns the best provider that a bundle finds, or that its upper wrapper of this rank would find. */
+    private Optional<ServiceReference<?>> best(
+            Bundle user, CoreService service, @Nullable String target, @Nullable Rank upper) {
         BundleContext context = user.getBundleContext();
         try {
-            return Stream.ofNullable(context == null ? null : context.getServiceReferences(type, target))
+            if (upper != null && context != null) {
+                Filter filter = context.createFilter(target == null ? "(objectClass=*)" : target);
+                return registrations.of(service).stream()
+                        .filter(one -> one.rank().compareTo(upper) > 0 && filter.match(one.reference()))
+                        .findFirst()
+                        .map(Registration::reference);
+            }
+            return Stream.ofNullable(context == null ? null : context.getServiceReferences(service.type(), target))
                     .<ServiceReference<?>>flatMap(Stream::of)
                     .max(Comparator.naturalOrder());
         } catch (InvalidSyntaxException | IllegalStateException e) {
@@ -115,10 +153,11 @@ record Bindings(Registrations registrations, ServiceComponentRuntime runtime) {
         }
         return provided(component)
                 .map(service -> {
-                    List<Bundle> bestFirst = registrations.of(service).stream()
-                            .map(Registration::bundle)
+                    List<Boolean> bestFirst = registrations.of(service).stream()
+                            .map(one -> one.bundle().equals(bundle)
+                                    && one.rank().component().equals(component.name))
                             .toList();
-                    return ((long) service.ordinal() << Integer.SIZE) - bestFirst.indexOf(bundle);
+                    return ((long) service.ordinal() << Integer.SIZE) - bestFirst.indexOf(true);
                 })
                 .orElse(Long.MAX_VALUE - 1);
     }

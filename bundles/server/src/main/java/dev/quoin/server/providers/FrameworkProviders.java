@@ -47,8 +47,9 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
         ActivatorWrappers wrappers = new ActivatorWrappers(registrations);
-        rebinder = new Rebinder(registrations, runtime, wrappers, this::frameworkStops, bundlesStarted);
-        hooks = new ProviderHooks(registrations, runtime, wrappers, rebinder::changed);
+        WrapperRanks ranks = new WrapperRanks(runtime, wrappers);
+        rebinder = new Rebinder(registrations, runtime, wrappers, ranks, this::frameworkStops, bundlesStarted);
+        hooks = new ProviderHooks(registrations, ranks, wrappers, rebinder::changed);
     }
 
     public void open() {

@@ -10,28 +10,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.framework.hooks.service.FindHook;
 import org.osgi.framework.hooks.service.ListenerHook.ListenerInfo;
-import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /**
  * Service hooks that hide providers of the core services, so that each bundle binds to the provider that it should use. There are two rules:
  *
  * <ul>
  *   <li>A wrapper sees only the providers that rank below it. Otherwise Declarative Services would bind a wrapper to itself, or two
- *       wrappers to each other.
+ *       wrappers to each other. {@link WrapperRanks} says what that means for several wrappers in one bundle.
  *   <li>Among providers with the same service ranking, only the first by {@link Rank} is visible. Otherwise the framework would choose by
  *       the order in which they started.
  * </ul>
  *
  * @param changed runs on each service event of a provider, before any bundle receives the event
  */
-record ProviderHooks(
-        Registrations registrations, ServiceComponentRuntime runtime, ActivatorWrappers wrappers, Runnable changed)
+record ProviderHooks(Registrations registrations, WrapperRanks ranks, ActivatorWrappers wrappers, Runnable changed)
         implements FindHook, EventListenerHook {
 
     @Override
@@ -44,7 +41,7 @@ record ProviderHooks(
         if (!allServices && (name == null || CoreService.ofType(name).isPresent())) {
             references.removeIf(reference -> Registrations.services(reference).stream()
                     .anyMatch(service ->
-                            (name == null || name.equals(service.type())) && hides(service, reference, context)));
+                            (name == null || name.equals(service.type())) && hides(service, reference, context, true)));
         }
     }
 
@@ -60,11 +57,12 @@ record ProviderHooks(
         if (event.getType() != ServiceEvent.UNREGISTERING) {
             listeners
                     .keySet()
-                    .removeIf(context -> services.stream().anyMatch(service -> hides(service, reference, context)));
+                    .removeIf(context ->
+                            services.stream().anyMatch(service -> hides(service, reference, context, false)));
         }
     }
 
-    private boolean hides(CoreService service, ServiceReference<?> reference, BundleContext context) {
+    private boolean hides(CoreService service, ServiceReference<?> reference, BundleContext context, boolean searches) {
         List<Registration> all = registrations.of(service);
         Optional<Rank> found = all.stream()
                 .filter(one -> one.reference().equals(reference))
@@ -80,7 +78,8 @@ record ProviderHooks(
             return false;
         }
         Rank rank = found.get();
-        Rank wrapperRank = rankAsWrapper(consumer, service, all);
+        Rank wrapperRank = (searches ? ranks.searching(consumer, service, all) : ranks.lowest(consumer, service, all))
+                .orElse(null);
         if (wrapperRank == null && !Registrations.isQuoins(consumer)) {
             return false;
         }
@@ -89,25 +88,5 @@ record ProviderHooks(
                         .map(Registration::rank)
                         .filter(other -> wrapperRank == null || other.compareTo(wrapperRank) > 0)
                         .anyMatch(other -> other.ranking() == rank.ranking() && other.compareTo(rank) < 0);
-    }
-
-    /**
-     * Returns the rank of a bundle as a wrapper of the service, or null if it is no wrapper. If the bundle has not registered the service
-     * yet, the rank comes from its declarations, because a component looks up its references before it registers its own service.
-     */
-    private @Nullable Rank rankAsWrapper(Bundle bundle, CoreService service, List<Registration> all) {
-        int ranking = all.stream()
-                .filter(one -> one.bundle().equals(bundle))
-                .map(one -> one.rank().ranking())
-                .findFirst()
-                .or(() -> wrappers.ranking(bundle, service))
-                .orElseGet(() -> runtime.getComponentDescriptionDTOs(bundle).stream()
-                        .filter(component ->
-                                List.of(component.serviceInterfaces).contains(service.type()))
-                        .mapToInt(
-                                component -> Registrations.ranking(component.properties.get(Constants.SERVICE_RANKING)))
-                        .max()
-                        .orElse(0));
-        return ranking > 0 ? new Rank(ranking, false, Registrations.name(bundle)) : null;
     }
 }

@@ -45,6 +45,7 @@ final class Rebinder implements AutoCloseable {
     private final Registrations registrations;
     private final ServiceComponentRuntime runtime;
     private final ActivatorWrappers wrappers;
+    private final WrapperRanks ranks;
     private final BooleanSupplier frameworkStops;
     private final BooleanSupplier bundlesStarted;
 
@@ -69,12 +70,14 @@ final class Rebinder implements AutoCloseable {
             Registrations registrations,
             ServiceComponentRuntime runtime,
             ActivatorWrappers wrappers,
+            WrapperRanks ranks,
             BooleanSupplier frameworkStops,
             BooleanSupplier bundlesStarted) {
         this.bundlesStarted = bundlesStarted;
         this.registrations = registrations;
         this.runtime = runtime;
         this.wrappers = wrappers;
+        this.ranks = ranks;
         this.frameworkStops = frameworkStops;
     }
 
@@ -129,7 +132,7 @@ final class Rebinder implements AutoCloseable {
             Thread.sleep(POLL_MILLIS);
         }
         long before = changes.get();
-        List<Binding> all = new Bindings(registrations, runtime).of(contested);
+        List<Binding> all = new Bindings(registrations, runtime, ranks).of(contested);
         List<Binding> due = all.stream().filter(this::isDue).toList();
         boolean work = !due.isEmpty() || wrappers.canStart();
         if (before != changes.get() || (work && !bundlesStarted.getAsBoolean())) {
@@ -159,10 +162,12 @@ final class Rebinder implements AutoCloseable {
             return restarts.getOrDefault(binding.key(), 0) < RESTARTS_MAX;
         }
         // An inactive component still tracks the providers that it has found earlier. One that came after the hooks is
-        // right at first, and may be activating.
+        // right at first, and may be activating. That does not hold for the upper of a bundle's wrappers.
         List<String> before = lastBest.get(binding.key());
         return !binding.active()
-                && (before == null ? handled < 0 || binding.ofQuoin() : !before.equals(binding.best()));
+                && (before == null
+                        ? handled < 0 || binding.ofQuoin() || binding.upper()
+                        : !before.equals(binding.best()));
     }
 
     private void remember(List<Binding> all) {
@@ -191,10 +196,12 @@ final class Rebinder implements AutoCloseable {
                 runtime.disableComponent(order.get(i)).getFailure();
             }
             while (enabled < order.size()) {
+                ranks.starting(order.get(enabled));
                 // It fails if the component's bundle has stopped meanwhile.
                 runtime.enableComponent(order.get(enabled++)).getFailure();
             }
         } finally {
+            ranks.starting(null);
             order.subList(enabled, order.size()).forEach(runtime::enableComponent);
         }
     }

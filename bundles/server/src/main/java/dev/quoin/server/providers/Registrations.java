@@ -6,6 +6,7 @@ import dev.quoin.api.providers.Provider.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +15,21 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.ComponentConstants;
 
 /** Reads the providers of the core services from the service registry, and orders them. Any thread. */
 record Registrations(BundleContext context) {
 
-    /** A provider's place: the smaller one is the better. Service IDs play no part, because they depend on the order of starts. */
-    record Rank(int ranking, boolean own, String bundle) implements Comparable<Rank> {
+    /**
+     * A provider's place: the smaller one is the better. Service IDs play no part, because they depend on the order of starts.
+     *
+     * @param component the name of its component, or empty if an activator has registered it
+     */
+    record Rank(int ranking, boolean own, String bundle, String component) implements Comparable<Rank> {
         private static final Comparator<Rank> ORDER = Comparator.comparing(Rank::ranking, Comparator.reverseOrder())
                 .thenComparing(rank -> !rank.own)
-                .thenComparing(Rank::bundle);
+                .thenComparing(Rank::bundle)
+                .thenComparing(Rank::component);
 
         @Override
         public int compareTo(Rank other) {
@@ -52,7 +59,9 @@ record Registrations(BundleContext context) {
         return Optional.ofNullable(reference.getBundle()).map(bundle -> {
             String name = name(bundle);
             int ranking = ranking(reference.getProperty(Constants.SERVICE_RANKING));
-            return new Registration(reference, bundle, new Rank(ranking, name.equals(service.ownBundle()), name));
+            String component = Objects.toString(reference.getProperty(ComponentConstants.COMPONENT_NAME), "");
+            return new Registration(
+                    reference, bundle, new Rank(ranking, name.equals(service.ownBundle()), name, component));
         });
     }
 
@@ -76,19 +85,28 @@ record Registrations(BundleContext context) {
         List<Provider> all = new ArrayList<>();
         for (CoreService service : CoreService.values()) {
             List<Registration> chain = of(service);
-            int inUse = nextInUse(chain, 0, context.getBundle());
-            for (int i = 0; i < chain.size(); i++) {
-                Registration one = chain.get(i);
+            List<Registration> used = inUse(chain);
+            for (Registration one : chain) {
                 Role role = Role.UNUSED;
-                if (i == inUse) {
-                    inUse = nextInUse(chain, i + 1, one.bundle);
-                    role = inUse < 0 ? Role.SERVES : Role.WRAPS;
+                if (used.contains(one)) {
+                    role = used.indexOf(one) == used.size() - 1 ? Role.SERVES : Role.WRAPS;
                 }
                 all.add(new Provider(
                         service, one.rank.bundle, one.bundle.getVersion().toString(), one.rank.ranking, role));
             }
         }
         return all;
+    }
+
+    /** Returns those of a service's providers that the member's calls pass, in their order. */
+    List<Registration> inUse(List<Registration> chain) {
+        List<Registration> used = new ArrayList<>();
+        for (int i = nextInUse(chain, 0, context.getBundle());
+                i >= 0;
+                i = nextInUse(chain, i + 1, chain.get(i).bundle)) {
+            used.add(chain.get(i));
+        }
+        return used;
     }
 
     private static int nextInUse(List<Registration> chain, int from, Bundle user) {
