@@ -97,7 +97,7 @@ public final class DependenciesComponent implements CallCounters, FilterSamples 
         guard = core.guard();
         dependencies = new MemberDependencies(
                 core.fence(Rafts.class, rafts),
-                core.fence(WriteAheadLogs.class, logs),
+                core.logs(logs),
                 logReaders,
                 core.fence(SnapshotFiles.class, snapshots),
                 core.fence(DatabaseImages.class, images),

@@ -95,7 +95,8 @@ final class LogRepair {
         ConfState members;
         try {
             members = RepairedMembership.advance(tree, point, found.entries(), store, dependencies.rafts());
-        } catch (BootException e) {
+        } catch (BootException | IllegalArgumentException e) {
+            // A change of membership cannot be decoded if a wrapper has changed it, and does not change it back here.
             throw new BootException("the log is damaged and cannot be repaired: " + e.getMessage() + HELP, e);
         }
         boolean losesEntries = index < found.wholeFrom() - 1;

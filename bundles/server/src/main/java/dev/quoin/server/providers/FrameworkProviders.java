@@ -4,11 +4,14 @@ import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
+import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.common.errors.SafeCaller;
+import dev.quoin.server.providers.Registrations.Registration;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +24,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.hooks.service.EventListenerHook;
@@ -121,6 +125,25 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
                             : new IllegalStateException(
                                     type.getSimpleName() + "." + method.getName() + " threw " + thrown, thrown);
                 })));
+    }
+
+    /** Returns the WAL like {@link #fence}, with the default methods that its wrappers do not forward. */
+    public WriteAheadLogs logs(WriteAheadLogs first) {
+        boolean wrapped = registrations.thirdParties().stream().anyMatch(one -> one.service() == CoreService.WAL);
+        return wrapped ? fence(WriteAheadLogs.class, new ChainedLogs(first, this::logsInUse)) : first;
+    }
+
+    private ChainedLogs.Chain logsInUse() {
+        List<WriteAheadLogs> providers = new ArrayList<>();
+        List<ServiceReference<?>> fetched = new ArrayList<>();
+        for (Registration one : registrations.inUse(registrations.of(CoreService.WAL))) {
+            if (!(context.getService(one.reference()) instanceof WriteAheadLogs logs)) {
+                break;
+            }
+            providers.add(logs);
+            fetched.add(one.reference());
+        }
+        return new ChainedLogs.Chain(providers, () -> fetched.forEach(context::ungetService));
     }
 
     private static @Nullable Object invoke(Object service, Method method, Object @Nullable [] arguments)

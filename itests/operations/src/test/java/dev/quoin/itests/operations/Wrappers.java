@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,21 +37,27 @@ final class Wrappers {
     private final Path directory;
 
     Wrappers(Path directory) throws IOException {
+        this(directory, method -> true);
+    }
+
+    /** The wrappers implement only these of their services' methods. */
+    Wrappers(Path directory, Predicate<Method> implemented) throws IOException {
         this.directory = Files.createDirectories(directory.resolve("wrappers"));
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path")));
         for (CoreService service : CoreService.values()) {
-            arguments.add(Files.writeString(this.directory.resolve(service + ".java"), source(service))
+            arguments.add(Files.writeString(this.directory.resolve(service + ".java"), source(service, implemented))
                     .toString());
         }
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
     }
 
-    private static String source(CoreService service) throws IOException {
+    private static String source(CoreService service, Predicate<Method> implemented) throws IOException {
         try {
             return Stream.of(Class.forName(service.type()).getMethods())
                     .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                    .filter(implemented)
                     .map(Wrappers::source)
                     .collect(Collectors.joining(
                             "\n",
