@@ -93,6 +93,7 @@
     <module>distribution</module>
     <module>distribution/custom-distribution</module>
     <module>distribution/bom</module>
+    <module>distribution/archetype</module>
     <module>distribution/kits/embedded</module>
     <module>distribution/kits/junit/jupiter-default</module>
     <module>distribution/kits/junit</module>

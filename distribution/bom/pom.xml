@@ -38,6 +38,7 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>lib.isolated</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>quoin-archetype</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-exam</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>quoin-junit</artifactId><version>${project.version}</version></dependency>

@@ -3,6 +3,8 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.KarafJava;
+import dev.quoin.itests.support.OwnProviders;
+import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +67,35 @@ final class ExamplesTest {
         assertThat(new Shell(folder).run(TEST + "-Djupiter.version=" + versionAndPlace[0]))
                 .contains(PASSED)
                 .doesNotContain("CloseableResource", "org.junit.jupiter.engine");
+    }
+
+    /** Runs the manual's commands. The project then gets the manual's wrapper, which must build without a change of a pom. */
+    @Test
+    @Tag("long")
+    void theArchetypeGivesATestedBundleAndADistributionThatServes() throws Exception {
+        String page = Files.readString(Path.of(System.getProperty("quoin.docs"), "write-your-own-bundle.md"));
+        int from = page.indexOf("mvn -B archetype:generate");
+        String commands = page.substring(from, page.indexOf("```", from));
+        Shell shell = new Shell(folder);
+        assertThat(shell.run(commands)).contains("Running org.acme.counter.test.VisitsTest", PASSED);
+        for (String pom : List.of("pom.xml", "bundle/pom.xml", "distribution/pom.xml")) {
+            assertThat(folder.resolve("counter").resolve(pom))
+                    .content()
+                    .contains("org.acme", "0.1.0")
+                    .doesNotContain("com.example");
+        }
+
+        Files.copy(OwnProviders.wrapperSource(), folder.resolve("counter/bundle/src/main/java/TimedLogs.java"));
+        assertThat(shell.run("mvn -f counter package && tar xzf counter/distribution/target/counter-etcd-0.1.0.tar.gz"))
+                .contains(PASSED);
+        try (Server member = Server.of(Server.Kind.QUOIN, folder.resolve("data"))
+                        .program(folder.resolve("counter-etcd-0.1.0/bin/etcd"))
+                        .start();
+                Client client = new Client(member.clientPort())) {
+            client.putWhenServed("key", "v");
+            member.awaitLine(OwnProviders.WRAPPER_LINE);
+            assertThat(member.quoin("bundles")).containsPattern("counter +0\\.1\\.0 +running");
+        }
     }
 
     @Test
