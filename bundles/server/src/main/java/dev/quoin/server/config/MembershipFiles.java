@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files in which a member keeps its way into its cluster and out of it. {@code bundles/server/DATA-DIRECTORY.md} has their
+ * The files in which a member keeps its way into its cluster and out of it. {@code distribution/docs/data-directory.md} has their
  * formats. Any thread that may block.
  */
 public final class MembershipFiles {

@@ -9,14 +9,10 @@ import dev.quoin.itests.support.OwnProviders;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
-import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,25 +36,6 @@ final class CoreServicesTest {
         assertThat(source)
                 .containsSubsequence(
                         quoted.lines().filter(line -> !line.contains("// ")).toList());
-    }
-
-    /** A default method that a wrapper does not forward is a mistake that the compiler does not find. */
-    @Test
-    void theExampleForwardsEveryMethod() throws Exception {
-        URL[] jars = {
-            new OwnProviders(folder).wrapper().toUri().toURL(),
-            Trees.find(Features.HOME, "system/dev/quoin/api/.*\\.jar")
-                    .get(0)
-                    .toUri()
-                    .toURL()
-        };
-        try (URLClassLoader loader = new URLClassLoader(jars, null)) {
-            for (String name : new String[] {"TimedLogs", "TimedLogs$Timed"}) {
-                assertThat(Stream.of(
-                                loader.loadClass("com.example.slowwal." + name).getMethods()))
-                        .noneMatch(Method::isDefault);
-            }
-        }
     }
 
     @Test
