@@ -100,14 +100,14 @@ final class RedisExampleTest {
     }
 
     @Test
-    void hasAtMost250Lines() throws IOException {
+    void hasAtMost280Lines() throws IOException {
         int lines = 0;
         try (Stream<Path> files = Files.walk(EXAMPLE.resolve("redis/src"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 lines += Files.readAllLines(file).size();
             }
         }
-        assertThat(lines).isBetween(1, 250);
+        assertThat(lines).isBetween(1, 280);
     }
 
     @Test
@@ -130,6 +130,26 @@ final class RedisExampleTest {
             assertThat(redis.ask("FLUSHALL")).contains("ERR unknown command");
         }
         assertThat(etcdctl("get", "/app/color")).isEmpty();
+    }
+
+    /** redis-py 8 begins with {@code HELLO 3}, logs in by it, and sends {@code INCRBY} for {@code incr()}. */
+    @Test
+    void servesWhatRedisPySends() throws IOException {
+        try (RedisCli redis = new RedisCli("nobody")) {
+            assertThat(redis.ask("HELLO 4")).contains("NOPROTO");
+            assertThat(redis.ask("HELLO 3 AUTH alice")).contains("ERR syntax error");
+            assertThat(redis.ask("HELLO 3 AUTH alice guessed")).contains("authentication failed");
+            assertThat(redis.ask("INCRBY /app/sum 5")).contains("NOPERM");
+            assertThat(redis.ask("HELLO 3 AUTH alice wonder")).isEqualTo("1# \"server\" => \"quoin\"");
+            assertThat(redis.nextLine()).isEqualTo("2# \"proto\" => (integer) 3");
+            assertThat(redis.ask("CLIENT SETINFO LIB-NAME redis-py")).contains("ERR unknown command");
+            assertThat(redis.ask("GET /app/sum")).isEqualTo("(nil)");
+            assertThat(redis.ask("INCRBY /app/sum 5")).isEqualTo("(integer) 5");
+            assertThat(redis.ask("INCRBY /app/sum -7")).isEqualTo("(integer) -2");
+            assertThat(redis.ask("INCRBY /app/sum " + Long.MIN_VALUE)).contains("out of range");
+            assertThat(redis.ask("INCRBY /app/sum x")).contains("not an integer");
+            assertThat(redis.ask("DEL")).contains("wrong number of arguments");
+        }
     }
 
     @Test
@@ -263,6 +283,14 @@ final class RedisExampleTest {
             assertThat(exchange(held, port, "*2\r\n" + half + "x".repeat(600_000) + "\r\n" + half))
                     .contains("too long");
             assertThat(exchange(held, port, "P")).isNull();
+            try (Socket resp3 = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                resp3.setSoTimeout((int) Await.LIMIT.toMillis());
+                resp3.getOutputStream().write(("*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n" + get).getBytes(ISO_8859_1));
+                resp3.shutdownOutput();
+                assertThat(new String(resp3.getInputStream().readAllBytes(), ISO_8859_1))
+                        .startsWith("%2\r\n")
+                        .endsWith(":3\r\n_\r\n");
+            }
 
             for (int i = 0; i < 128; i++) {
                 Await.that("a free place").ignoreExceptions().until(() -> exchange(held, port, get), "$-1"::equals);
@@ -341,6 +369,10 @@ final class RedisExampleTest {
             Writer commands = process.outputWriter();
             commands.write(command + "\n");
             commands.flush();
+            return nextLine();
+        }
+
+        String nextLine() throws IOException {
             String line = process.inputReader().readLine();
             // After a slow command it prints the time, as "(0.52s)".
             return line.matches("\\([0-9.]+s\\)") ? process.inputReader().readLine() : line;

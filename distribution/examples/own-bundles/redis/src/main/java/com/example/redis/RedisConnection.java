@@ -16,12 +16,13 @@ import java.util.concurrent.*;
 final class RedisConnection {
     private static final int WORDS_MAX = 128, COMMAND_BYTES_MAX = 1 << 20;
     private static final int HANDSHAKE_SECONDS_MAX = 10, COMMAND_SECONDS_MAX = 60, IDLE_SECONDS_MAX = 600;
-    private static final ByteString OK = line("+OK"), NIL = line("$-1");
+    private static final ByteString OK = line("+OK");
 
     private final Socket socket;
     private final Logins logins;
     private CompletableFuture<Void> deadline = new CompletableFuture<>();
     private Client client;
+    private int protocol = 2;
 
     RedisConnection(Socket socket, Logins logins) {
         this.socket = socket;
@@ -98,28 +99,31 @@ final class RedisConnection {
     }
 
     private ByteString answer(List<ByteString> words) throws InterruptedException {
-        String name = words.size() < 2 ? "" : words.get(0).toStringUtf8().toUpperCase(Locale.ROOT);
+        String name = words.isEmpty() ? "" : words.get(0).toStringUtf8().toUpperCase(Locale.ROOT);
         try {
-            if (name.equals("AUTH") && words.size() <= 3) {
+            if (name.equals("HELLO")) {
+                return hello(words.stream().map(ByteString::toStringUtf8).toList());
+            } else if (name.equals("AUTH") && (words.size() == 2 || words.size() == 3)) {
                 String user = words.size() == 3 ? words.get(1).toStringUtf8() : "default";
-                Client next = logins.withPassword(user, words.get(words.size() - 1).toStringUtf8()).get();
-                client.close();
-                client = next;
+                logIn(user, words.get(words.size() - 1).toStringUtf8());
                 return OK;
             } else if (name.equals("GET") && words.size() == 2) {
                 return read(words.get(1)).map(KeyValue::getValue)
-                        .map(value -> line("$" + value.size()).concat(value).concat(line(""))).orElse(NIL);
+                        .map(value -> line("$" + value.size()).concat(value).concat(line(""))).orElse(nil());
             } else if (name.equals("SET") && words.size() >= 3) {
                 return set(words);
-            } else if (name.equals("DEL")) {
+            } else if (name.equals("DEL") && words.size() >= 2) {
                 TxnRequest.Builder txn = TxnRequest.newBuilder();
                 words.listIterator(1).forEachRemaining(
                         key -> txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key));
                 return line(":" + client.txn(txn.build()).get().getResponsesList().stream()
                         .mapToLong(response -> response.getResponseDeleteRange().getDeleted()).sum());
+            } else if (name.equals("INCR") && words.size() == 2) {
+                return increment(words.get(1), 1);
+            } else if (name.equals("INCRBY") && words.size() == 3) {
+                return increment(words.get(1), Long.parseLong(words.get(2).toStringUtf8()));
             }
-            return name.equals("INCR") && words.size() == 2
-                    ? increment(words.get(1)) : line("-ERR unknown command, or wrong number of arguments");
+            return line("-ERR unknown command, or wrong number of arguments");
         } catch (NumberFormatException | ArithmeticException e) {
             return line("-ERR value is not an integer or out of range");
         } catch (ExecutionException e) {
@@ -127,6 +131,30 @@ final class RedisConnection {
             String code = reason.startsWith("PERMISSION_DENIED") ? "-NOPERM " : "-ERR ";
             return line(reason.endsWith("user name is empty") ? "-NOAUTH Authentication required." : code + reason);
         }
+    }
+
+    /** Chooses RESP2 or RESP3, and may log in. Of the other replies, only the null differs between the two. */
+    private ByteString hello(List<String> words) throws ExecutionException, InterruptedException {
+        int version = words.size() == 1 ? protocol : Integer.parseInt(words.get(1));
+        if (version != 2 && version != 3) {
+            return line("-NOPROTO unsupported protocol version");
+        } else if (words.size() == 5 && words.get(2).equalsIgnoreCase("AUTH")) {
+            logIn(words.get(3), words.get(4));
+        } else if (words.size() > 2) {
+            return line("-ERR syntax error");
+        }
+        protocol = version;
+        return line((version == 3 ? "%2" : "*4") + "\r\n$6\r\nserver\r\n$5\r\nquoin\r\n$5\r\nproto\r\n:" + version);
+    }
+
+    private void logIn(String user, String password) throws ExecutionException, InterruptedException {
+        Client next = logins.withPassword(user, password).get();
+        client.close();
+        client = next;
+    }
+
+    private ByteString nil() {
+        return line(protocol == 3 ? "_" : "$-1");
     }
 
     private ByteString set(List<ByteString> words) throws ExecutionException, InterruptedException {
@@ -150,17 +178,17 @@ final class RedisConnection {
                 client.put(put.build()).get();
             } else if (!putIf(put, 0)) {
                 Optional.ofNullable(lease).ifPresent(Lease::revoke);
-                return NIL;
+                return nil();
             }
             return OK;
         }
     }
 
     /** Repeats only after a conflict: a write that has failed with an error may have been applied. */
-    private ByteString increment(ByteString key) throws ExecutionException, InterruptedException {
+    private ByteString increment(ByteString key, long amount) throws ExecutionException, InterruptedException {
         while (!socket.isClosed()) {
             KeyValue old = read(key).orElse(KeyValue.newBuilder().setValue(Keys.of("0")).build());
-            String sum = Long.toString(Math.incrementExact(Long.parseLong(old.getValue().toStringUtf8())));
+            String sum = Long.toString(Math.addExact(Long.parseLong(old.getValue().toStringUtf8()), amount));
             PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(Keys.of(sum));
             if (putIf(put.setLease(old.getLease()), old.getModRevision())) {
                 return line(":" + sum);
