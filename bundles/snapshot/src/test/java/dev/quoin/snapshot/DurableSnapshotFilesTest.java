@@ -94,12 +94,12 @@ class DurableSnapshotFilesTest {
         new DurableSnapshotFiles(new RecordingDisk(new LocalDisk(), steps), new SystemClock())
                 .save(directory, snapshot(1, 1));
         String name = "0000000000000001-0000000000000001.snap";
-        steps.remove("size");
+        steps.removeIf("size"::equals);
         assertThat(steps)
                 .containsExactly(
                         "delete " + name + ".tmp",
                         "create " + name + ".tmp",
-                        "appender",
+                        "write",
                         "write",
                         "sync",
                         "close",
