@@ -3,7 +3,9 @@ package dev.quoin.backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.backend.checksum.ChecksummedFiles;
+import dev.quoin.backend.engine.DirectStores;
 import dev.quoin.backend.engine.GuardedFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -25,19 +27,32 @@ final class EngineRegistry {
     private final Set<String> missed = new HashSet<>();
 
     private final @Nullable AddedEngines added;
+    private final Stores stores;
 
     EngineRegistry() {
-        this(null);
+        this(null, new DirectStores());
     }
 
     /** @param added loads an engine that is not registered; null in a member, where all engines are services */
-    EngineRegistry(@Nullable AddedEngines added) {
+    EngineRegistry(@Nullable AddedEngines added, Stores stores) {
         this.added = added;
+        this.stores = stores;
+    }
+
+    /** Returns an engine whose stores are opened through the providers. */
+    GuardedFactory guard(BackendFactory plugin) {
+        return new GuardedFactory(plugin, stores);
+    }
+
+    private GuardedFactory trusted(BackendFactory plugin) {
+        GuardedFactory factory = guard(plugin);
+        factory.trust();
+        return factory;
     }
 
     /** Adds an engine that needs no examination. */
     void add(BackendFactory plugin) {
-        register(GuardedFactory.trusted(plugin));
+        register(trusted(plugin));
     }
 
     /** Adds an engine, and returns whether {@link #named} has failed to find it before. */
@@ -90,7 +105,7 @@ final class EngineRegistry {
     synchronized GuardedFactory named(String name) throws BackendException {
         GuardedFactory factory = factories.get(name);
         if (factory == null && added != null) {
-            return GuardedFactory.trusted(added.load(name));
+            return trusted(added.load(name));
         }
         if (factory == null) {
             missed.add(name);
@@ -104,7 +119,7 @@ final class EngineRegistry {
     /** The engine that reads a {@link ChecksummedFiles} format. */
     synchronized GuardedFactory ofFormat(String format) throws BackendException {
         for (GuardedFactory factory : factories.values()) {
-            String own = factory.fileFormat();
+            String own = factory.engineFormat();
             if (own != null && ChecksummedFiles.format(own).equals(format)) {
                 return factory;
             }
@@ -119,7 +134,7 @@ final class EngineRegistry {
             return named(configured);
         }
         if (factories.isEmpty() && added != null) {
-            return GuardedFactory.trusted(added.load(""));
+            return trusted(added.load(""));
         }
         if (factories.size() > 1 && !factories.containsKey(PREFERRED)) {
             throw new BackendException(

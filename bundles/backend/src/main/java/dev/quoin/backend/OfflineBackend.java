@@ -4,8 +4,10 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.StoreMeters;
+import dev.quoin.backend.engine.DirectStores;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -20,19 +22,24 @@ public final class OfflineBackend {
      * Opens what the marker names, with any engine that the member has. An engine that is not on the class path is loaded from
      * its bundle when it is first needed.
      */
-    public static ActiveBackend ofMember(Disk disk, Path dataDirectory) {
-        return create(disk, new EngineRegistry(AddedEngines.of(dataDirectory)), onClassPath(), 0, 0);
+    public static ActiveBackend ofMember(Disk disk, Stores stores, Path dataDirectory) {
+        return create(disk, new EngineRegistry(AddedEngines.of(dataDirectory), stores), onClassPath(), 0, 0);
     }
 
     /** Creates a temporary store in an empty directory, with the default engine or else with another of the distribution. */
     public static ActiveBackend temporary(Disk disk, Path directory) {
+        return temporary(disk, new DirectStores(), directory);
+    }
+
+    /** The same for a copy of a member's data, which must be stored through that member's providers. */
+    public static ActiveBackend temporary(Disk disk, Stores stores, Path directory) {
         List<BackendFactory> best = onClassPath().stream()
                 .sorted(Comparator.comparing(
                                 (BackendFactory engine) -> !engine.name().equals(EngineRegistry.PREFERRED))
                         .thenComparing(engine -> !engine.durable()))
                 .limit(1)
                 .toList();
-        return create(disk, new EngineRegistry(AddedEngines.of(directory)), best, 0, 0);
+        return create(disk, new EngineRegistry(AddedEngines.of(directory), stores), best, 0, 0);
     }
 
     private static List<BackendFactory> onClassPath() {

@@ -55,7 +55,7 @@ final class ServiceRegistrar {
     }
 
     void add(BackendFactory plugin) {
-        GuardedFactory factory = new GuardedFactory(plugin);
+        GuardedFactory factory = offer.guard(plugin);
         if (installed.isShipped(factory)) {
             factory.trust();
         }

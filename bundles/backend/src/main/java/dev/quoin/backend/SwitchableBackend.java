@@ -6,12 +6,16 @@ import dev.quoin.api.backend.Backends;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.backend.directory.StoreDirectory;
 import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -47,9 +51,9 @@ public final class SwitchableBackend {
     private final ServiceRegistrar registrar;
 
     @Activate
-    public SwitchableBackend(BundleContext context, @Reference Disk disk, BackendConfig config) {
+    public SwitchableBackend(BundleContext context, @Reference Disk disk, @Reference Stores stores, BackendConfig config) {
         this.disk = disk;
-        EngineRegistry offer = new EngineRegistry();
+        EngineRegistry offer = new EngineRegistry(null, isOwn(disk) ? stores : stores::open);
         this.active =
                 new ActiveStore(disk, offer, new StoreMeters(relay), batching(config), config.storage$_$backend());
         active.copyRate(config.backend$_$copy$_$rate());
@@ -57,6 +61,15 @@ public final class SwitchableBackend {
         active.closeWithin(CLOSE_MILLIS_MAX);
         this.registrar = new ServiceRegistrar(context, offer, active, directory(config));
         registrar.start();
+    }
+
+    /**
+     * The files of another member's store are received through the disk, and then read by the engine past it. So with a third party's
+     * disk they are not asked for: a mere {@link Stores#open} does not keep the file format.
+     */
+    private static boolean isOwn(Disk disk) {
+        Bundle bundle = FrameworkUtil.getBundle(disk.getClass());
+        return bundle != null && CoreService.DISK.ownBundle().equals(bundle.getSymbolicName());
     }
 
     @Modified

@@ -109,6 +109,11 @@ final class BundleOperations implements Operations {
         return delegates.bundles.providers().list();
     }
 
+    @Override
+    public List<String> providerNotes() {
+        return delegates.bundles.providers().notes();
+    }
+
     /** Adds to the result of a stop or an uninstall that the member requires the bundle's filter. */
     private String orRequired(String bundle, String result) {
         boolean required = filters().stream()

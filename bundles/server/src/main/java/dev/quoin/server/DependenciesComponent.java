@@ -18,6 +18,7 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
 import dev.quoin.api.trial.FilterSamples;
@@ -76,6 +77,8 @@ public final class DependenciesComponent implements CallCounters, FilterSamples 
             @Reference MvccStores keyValues,
             @Reference V2Stores v2stores,
             @Reference Disk disk,
+            // The backend calls it. With this reference the member restarts with it, and the status shows it in use.
+            @Reference Stores stores,
             @Reference Clock clock,
             @Reference DiscoverySource discovery,
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)

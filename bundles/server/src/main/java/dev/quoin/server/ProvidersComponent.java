@@ -66,6 +66,11 @@ public final class ProvidersComponent implements Providers {
         return providers.isSettled();
     }
 
+    @Override
+    public List<String> notes() {
+        return providers.notes();
+    }
+
     FrameworkProviders all() {
         return providers;
     }

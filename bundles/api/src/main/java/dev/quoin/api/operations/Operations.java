@@ -89,4 +89,7 @@ public interface Operations {
 
     /** Returns the providers of the core services, whether they are in use or not. */
     List<Provider> providers();
+
+    /** Returns what the providers say of the data directory. It blocks on disk I/O. */
+    List<String> providerNotes();
 }

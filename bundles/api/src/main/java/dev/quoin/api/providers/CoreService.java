@@ -25,16 +25,22 @@ public enum CoreService {
     /** The users, roles and tokens. */
     AUTH("authentication", "auth", "AuthStores"),
     /** The connections to other members. */
-    PEER_TRANSPORT("peer transport", "peer", "PeerTransports");
+    PEER_TRANSPORT("peer transport", "peer", "PeerTransports"),
+    /** The opening of a store, whatever its engine. */
+    STORES("stores", "storage", "Stores", "backend");
 
     private final String label;
     private final String type;
     private final String ownBundle;
 
     CoreService(String label, String area, String simpleName) {
+        this(label, area, simpleName, area);
+    }
+
+    CoreService(String label, String area, String simpleName, String bundle) {
         this.label = label;
         this.type = "dev.quoin.api." + area + "." + simpleName;
-        this.ownBundle = "dev.quoin." + area;
+        this.ownBundle = "dev.quoin." + bundle;
     }
 
     /** Returns the service whose interface has this name, if it is a core service. */

@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The service that tells which bundles provide the member's core services. It is registered while the bundle
- * {@code server} runs, even if the member does not. It is thread-safe, and does not block.
+ * {@code server} runs, even if the member does not. It is thread-safe, and does not block unless a method says so.
  *
  * <p>The member uses the provider with the highest {@code service.ranking}. Among equal rankings Quoin's own comes
  * first, and the others follow in the order of their bundles' names. A bundle whose provider has a positive ranking
@@ -23,4 +23,7 @@ public interface Providers {
 
     /** Returns false from the arrival or departure of a provider until all components are bound to the best ones. */
     boolean isSettled();
+
+    /** Returns what the providers' inspectors say of the member's data directory. It blocks on disk I/O. */
+    List<String> notes();
 }

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.storage.Stores;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,15 +14,24 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedFactory implements BackendFactory {
 
     private final BackendFactory plugin;
+    private final Stores stores;
     private final String name;
+    private final boolean keepsFileFormat;
     private final boolean durable;
     private final @Nullable String fileFormat;
     private final int keyBytesMax;
     private volatile boolean trusted;
 
     public GuardedFactory(BackendFactory plugin) {
+        this(plugin, new DirectStores());
+    }
+
+    /** @param stores opens the engine's stores */
+    public GuardedFactory(BackendFactory plugin, Stores stores) {
         EngineCalls calls = new EngineCalls(plugin.getClass().getName());
         this.plugin = plugin;
+        this.stores = stores;
+        this.keepsFileFormat = calls.callUnchecked(stores::keepsFileFormat);
         this.name = calls.callUnchecked(plugin::name);
         this.durable = calls.callUnchecked(plugin::durable);
         this.fileFormat = calls.callUnchecked(() -> Optional.ofNullable(plugin.fileFormat()))
@@ -60,8 +70,14 @@ public final class GuardedFactory implements BackendFactory {
         return durable;
     }
 
+    /** Returns null if a provider changes the engine's files, so that they are neither sent nor asked for. */
     @Override
     public @Nullable String fileFormat() {
+        return keepsFileFormat ? fileFormat : null;
+    }
+
+    /** Returns the format of the engine itself. */
+    public @Nullable String engineFormat() {
         return fileFormat;
     }
 
@@ -79,6 +95,6 @@ public final class GuardedFactory implements BackendFactory {
     public Backend open(Path directory, @Nullable Disk disk) throws BackendException {
         EngineCalls calls = new EngineCalls(name);
         EngineWrites writes = new EngineWrites(calls, durable ? disk : null, directory);
-        return writes.call(() -> new GuardedBackend(calls, writes, Objects.requireNonNull(plugin.open(directory))));
+        return writes.call(() -> new GuardedBackend(calls, writes, Objects.requireNonNull(stores.open(plugin, directory))));
     }
 }

@@ -68,7 +68,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> observer) {
-        ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder();
+        ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder().addAllNotes(operations.providerNotes());
 
         List<String> updated = operations.bundles(false).stream()
                 .filter(BundleState::updated)

@@ -23,6 +23,11 @@ public record CoreProviders(BundleContext context) {
         return ask(Providers::list, List.of());
     }
 
+    /** See {@link Providers#notes}. */
+    public List<String> notes() {
+        return ask(Providers::notes, List.of());
+    }
+
     /** See {@link Providers#required}. */
     public Set<String> required() {
         return ask(Providers::required, Set.of());

@@ -6,6 +6,7 @@ import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.common.errors.SafeCaller;
+import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.providers.Registrations.Registration;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -39,6 +40,8 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     private final ServiceComponentRuntime runtime;
     private final Registrations registrations;
     private final Rebinder rebinder;
+    private final Inspectors inspectors;
+    private final DeclaredProviders declared;
     private final ProviderHooks hooks;
     private final ProviderGuard guard = new ProviderGuard(new View());
     private final List<ProviderChange> changes = new CopyOnWriteArrayList<>();
@@ -50,6 +53,8 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         this.runtime = runtime;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         registrations = new Registrations(context);
+        inspectors = new Inspectors(context);
+        declared = new DeclaredProviders(runtime);
         ActivatorWrappers wrappers = new ActivatorWrappers(registrations);
         WrapperRanks ranks = new WrapperRanks(runtime, wrappers);
         rebinder = new Rebinder(registrations, runtime, wrappers, ranks, this::frameworkStops, bundlesStarted);
@@ -101,6 +106,11 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     @Override
     public boolean isSettled() {
         return rebinder.isSettled();
+    }
+
+    @Override
+    public List<String> notes() {
+        return guard.directory().map(inspectors::status).orElse(List.of());
     }
 
     /**
@@ -209,6 +219,29 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
                     .filter(bundle -> bundle.getState() != Bundle.ACTIVE && declaresCoreService(bundle))
                     .map(Registrations::name)
                     .toList();
+        }
+
+        @Override
+        public List<DeclaredProviders.Pending> pending() {
+            return active().flatMap(declared::pending).toList();
+        }
+
+        @Override
+        public boolean isOff(String name) {
+            return inspectors.has(name)
+                    && active().anyMatch(bundle -> Registrations.name(bundle).equals(name) && declared.isOff(bundle));
+        }
+
+        @Override
+        public void inspect(DataDirectory directory) throws IOException {
+            inspectors.check(directory);
+        }
+
+        /** Returns the active bundles that may have a third party's provider. */
+        private Stream<Bundle> active() {
+            return installed()
+                    .filter(bundle -> bundle.getState() == Bundle.ACTIVE
+                            && (!Registrations.isQuoins(bundle) || declaresCoreService(bundle)));
         }
 
         @Override

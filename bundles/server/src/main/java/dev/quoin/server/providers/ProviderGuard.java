@@ -1,11 +1,14 @@
 package dev.quoin.server.providers;
 
+import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.os.FailureText;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,19 @@ public final class ProviderGuard {
             return List.of();
         }
 
+        /** Returns the providers of the started bundles that have not registered their services. */
+        default List<DeclaredProviders.Pending> pending() {
+            return List.of();
+        }
+
+        /** Returns whether a bundle's providers are off, while its inspector guards the files that they have written. */
+        default boolean isOff(String bundle) {
+            return false;
+        }
+
+        /** Throws if a provider refuses the directory. */
+        default void inspect(DataDirectory directory) throws IOException {}
+
         default boolean isInstalled(String bundle) {
             return true;
         }
@@ -53,6 +69,7 @@ public final class ProviderGuard {
     private final Set<String> uninstalled = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable ProviderFiles files;
+    private volatile @Nullable DataDirectory latestDirectory;
     private volatile @Nullable ProviderRun run;
 
     /** For a member outside a framework. */
@@ -73,18 +90,29 @@ public final class ProviderGuard {
     public String awaited(DataDirectory directory) throws IOException {
         ProviderFiles present = new ProviderFiles(directory.snap());
         files = present;
+        latestDirectory = directory;
         forgetUninstalled();
-        if (!Files.exists(directory.snap())) {
-            // A container starts its bundles one by one, and a later provider would not find what the first has
-            // written.
-            return framework.unstarted().stream()
-                    .map(bundle -> "waiting for the bundle " + bundle
-                            + ", which provides a core service; start it, or uninstall it")
-                    .findFirst()
-                    .orElse("");
+        // A container starts its bundles one by one, and a later provider would not find what the first has written.
+        List<String> unstarted = Files.exists(present.record()) ? List.of() : framework.unstarted();
+        return unstarted.isEmpty()
+                ? awaited(present, EnumSet.allOf(CoreService.class))
+                : "waiting for the bundle " + unstarted.get(0)
+                        + ", which provides a core service; start it, or uninstall it";
+    }
+
+    /** The same for the providers of some services, once their bundles have started. */
+    String awaited(ProviderFiles present, Set<CoreService> wanted) throws IOException {
+        // A member that has served goes on without a provider that it has never had, unless that was turned on.
+        boolean isNew = !Files.exists(present.record());
+        for (DeclaredProviders.Pending one : framework.pending()) {
+            if (wanted.contains(one.service()) && (isNew || one.optional())) {
+                return "waiting for the bundle " + one.bundle() + " (" + one.service().label() + "), whose component "
+                        + one.component() + " " + one.lacks() + "; correct that, or uninstall the bundle";
+            }
         }
         Set<String> required = present.required();
         required.removeAll(framework.changing());
+        required.removeIf(framework::isOff);
         if (required.isEmpty()) {
             return "";
         }
@@ -98,7 +126,9 @@ public final class ProviderGuard {
             List<ThirdParty> recorded = record.lastOf(bundle);
             List<String> services = services(
                     bundle,
-                    recorded.stream().filter(one -> !framework.isDropped(one)).toList());
+                    recorded.stream()
+                            .filter(one -> wanted.contains(one.service()) && !framework.isDropped(one))
+                            .toList());
             List<String> offered = services(bundle, now);
             if ((recorded.isEmpty() && offered.isEmpty()) || !offered.containsAll(services)) {
                 return "waiting for the bundle " + bundle
@@ -122,6 +152,11 @@ public final class ProviderGuard {
         ProviderRun begun = new ProviderRun(framework, directory, logs);
         run = begun;
         return begun;
+    }
+
+    /** Returns the member's directory, once the member has looked at it. */
+    Optional<DataDirectory> directory() {
+        return Optional.ofNullable(latestDirectory);
     }
 
     Set<String> required() {

@@ -1,6 +1,8 @@
 package dev.quoin.server.providers;
 
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.backend.CorruptRecordException;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -87,11 +89,11 @@ public final class ProviderRun {
     }
 
     /**
-     * Throws if the member must not repair an unreadable store. After a change of the MVCC or auth provider, the fault may be the new
+     * Throws if the member must not repair an unreadable store. After a change of the provider of MVCC, auth or stores, the fault may be the new
      * provider's and not the store's.
      */
     public void checkRepairAllowed(String damage) throws BootException {
-        if (!rolledBack && changed.stream().anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH)::contains)) {
+        if (!rolledBack && changed.stream().anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH, CoreService.STORES)::contains)) {
             throw refusal(damage);
         }
     }
@@ -103,6 +105,7 @@ public final class ProviderRun {
 
     /** Throws unless the changed providers can read the files. Call it before any other use of the data directory. */
     public void checkFiles(MemberDependencies dependencies) throws IOException, BootException {
+        framework.inspect(directory);
         DataCheck check = new DataCheck(
                 directory,
                 dependencies.logs(),
@@ -119,9 +122,25 @@ public final class ProviderRun {
         if (problem.isPresent()) {
             throw refusal(problem.get());
         }
+        if (!rolledBack && !of(CoreService.STORES, providers).equals(of(CoreService.STORES, record.last()))) {
+            checkStore(dependencies.backend());
+        }
         if (changed.contains(CoreService.MVCC)
                 && !of(CoreService.MVCC, providers).equals(of(CoreService.MVCC, record.last()))) {
             dependencies.disk().delete(directory.keptIndex());
+        }
+    }
+
+    /** A store that other providers have wrapped looks damaged, and the start would replace it. */
+    private void checkStore(ActiveBackend backend) throws IOException, BootException {
+        try {
+            if (backend.exists(directory.snap())) {
+                try (StateStore store = backend.open(directory.snap())) {
+                    var unused = ConsistentIndex.read(store);
+                }
+            }
+        } catch (DamagedStoreException | CorruptRecordException e) {
+            throw refusal("the store cannot be read (" + FailureText.of(e) + ")");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListClusterProblemsRequest;
 import dev.quoin.rpc.admin.ListFiltersRequest;
 import dev.quoin.rpc.admin.ListProvidersRequest;
+import dev.quoin.rpc.admin.ListProvidersResponse;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.Provider;
 import dev.quoin.rpc.admin.StatusRequest;
@@ -38,8 +39,16 @@ final class StatusCommand implements Callable<Integer> {
             List<String> problems,
             List<String> failures,
             List<Filter> filters,
-            List<Provider> providers,
-            List<String> warnings) {}
+            ListProvidersResponse provided,
+            List<String> warnings) {
+
+        /** The providers that are not Quoin's own. */
+        List<Provider> providers() {
+            return provided.getProvidersList().stream()
+                    .filter(provider -> !provider.getOwn())
+                    .toList();
+        }
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -48,7 +57,7 @@ final class StatusCommand implements Callable<Integer> {
                 settingsProblems(stub),
                 failures(stub),
                 filters(stub),
-                providers(stub),
+                stub.listProviders(ListProvidersRequest.getDefaultInstance()),
                 clusterProblems(stub)));
         quoin.target.print(quoin.target.isJson() ? json(report) : table(report));
         boolean well = report.status().getReady() && report.failures().isEmpty();
@@ -79,12 +88,7 @@ final class StatusCommand implements Callable<Integer> {
         return stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList();
     }
 
-    /** The providers that are not Quoin's own. */
-    private static List<Provider> providers(AdminGrpc.AdminBlockingStub stub) {
-        return stub.listProviders(ListProvidersRequest.getDefaultInstance()).getProvidersList().stream()
-                .filter(provider -> !provider.getOwn())
-                .toList();
-    }
+    
 
     private static String json(Report report) {
         JsonObject object = MessageJson.json(report.status()).getAsJsonObject();
@@ -92,6 +96,7 @@ final class StatusCommand implements Callable<Integer> {
         object.add("failed_components", MessageJson.json(report.failures()));
         object.add("filters", MessageJson.json(report.filters()));
         object.add("providers", MessageJson.json(report.providers()));
+        object.add("provider_notes", MessageJson.json(report.provided().getNotesList()));
         object.add("cluster_problems", MessageJson.json(report.warnings()));
         return object + "\n";
     }
@@ -117,6 +122,7 @@ final class StatusCommand implements Callable<Integer> {
             table.row("size, in use", Sizes.bytes(status.getSizeOnDisk()) + ", " + Sizes.bytes(status.getSizeInUse()));
         }
         report.providers().forEach(provider -> table.row("provider", describe(provider)));
+        report.provided().getNotesList().forEach(note -> table.row("files", note.replaceAll("\\p{Cc}", " ")));
         for (Filter filter : report.filters()) {
             table.row("filter", describe(filter));
             if (!filter.getProblem().isEmpty() && !status.getReason().contains(filter.getProblem())) {

@@ -12,6 +12,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.backend.OfflineBackend;
+import dev.quoin.backend.engine.DirectStores;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.env.SystemClock;
@@ -236,7 +237,7 @@ public final class OfflineMember {
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.ofMember(disk, dataDirectory);
+        return OfflineBackend.ofMember(disk, new DirectStores(), dataDirectory);
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
