@@ -34,6 +34,7 @@ final class DeployLoop {
     private final ClusterAccess cluster;
     private final DeployStatus status;
     private final JarRetention jars;
+    private final FirstInstallation first;
     private long nextChores = System.nanoTime();
 
     DeployLoop(
@@ -42,18 +43,24 @@ final class DeployLoop {
             Documents documents,
             ClusterAccess cluster,
             DeployStatus status,
-            JarRetention jars) {
+            JarRetention jars,
+            FirstInstallation first) {
         this.services = services;
         this.reconciler = reconciler;
         this.documents = documents;
         this.cluster = cluster;
         this.status = status;
         this.jars = jars;
+        this.first = first;
     }
 
     void run() {
-        while (!services.isStopping()) {
-            services.pause(step());
+        try {
+            while (!services.isStopping()) {
+                services.pause(step());
+            }
+        } finally {
+            first.close();
         }
     }
 
@@ -72,6 +79,7 @@ final class DeployLoop {
     /** Makes one step, and returns the milliseconds until the next. */
     private long step() {
         try {
+            first.step();
             boolean continuesAtOnce = reconciler.tick();
             if (!continuesAtOnce && System.nanoTime() - nextChores >= 0) {
                 nextChores = System.nanoTime() + CHORES_INTERVAL.toNanos();

@@ -2,6 +2,7 @@ package dev.quoin.deploy;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.api.providers.DeployedProviders;
 import dev.quoin.api.status.StatusSource;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.local.Configurations;
@@ -143,10 +144,12 @@ final class DeployWiring {
                 config.deploy$_$cluster$_$name());
         FrameworkBundles bundles = new FrameworkBundles(context, services, jars, configurations);
         Documents documents = new Documents(store, cluster, keys);
+        Installation installation =
+                new Installation(bundles, configurations, new FrameworkChecks(context, services), gate);
         Reconciler reconciler = new Reconciler(
                 store,
                 cluster,
-                new Installation(bundles, configurations, new FrameworkChecks(context, services), gate),
+                installation,
                 documents,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                 config.deploy$_$optional());
@@ -164,8 +167,10 @@ final class DeployWiring {
                 PeerPages.PROPERTIES);
         register(BindableService.class, new DeployService(services, requests, pool("commands", 2)), Map.of());
         register(StatusSource.class, status, Map.of());
+        FirstInstallation first = new FirstInstallation(store, cluster, installation, keys, config.deploy$_$optional());
+        register(DeployedProviders.class, first, Map.of());
         return new DeployLoop(
-                services, reconciler, documents, cluster, status, new JarRetention(store, cluster, candidates));
+                services, reconciler, documents, cluster, status, new JarRetention(store, cluster, candidates), first);
     }
 
     private <S> void register(Class<S> type, S service, Map<String, Object> properties) {

@@ -1,6 +1,7 @@
 package dev.quoin.server;
 
 import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.api.providers.DeployedProviders;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.Problem.Code;
@@ -11,6 +12,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.ListedPlace;
+import dev.quoin.server.bootstrap.ProvidersMissingException;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
@@ -279,11 +281,17 @@ final class MemberSupervisor {
 
         boolean awaitProviders() {
             try {
-                return conditions.awaitProviders(startOptions.directory(), () -> is(State.STARTING), this::step);
+                return conditions.awaitProviders(
+                        startOptions.directory(), this::deployedProviders, () -> is(State.STARTING), this::step);
             } catch (IOException e) {
                 notOpened(e);
                 return false;
             }
+        }
+
+        private String deployedProviders() {
+            DeployedProviders deployed = dependencies.discovery().deployedProviders();
+            return deployed == null ? "" : deployed.awaited();
         }
 
         /** Returns the place of a member with {@code --members} and without data, for as long as it takes to find; else null. */
@@ -375,7 +383,7 @@ final class MemberSupervisor {
         }
 
         void notOpened(Throwable failure) {
-            if (failure instanceof ObsoleteData.FoundException) {
+            if (failure instanceof ObsoleteData.FoundException || failure instanceof ProvidersMissingException) {
                 restartIf(State.STARTING);
                 return;
             }

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -53,16 +54,18 @@ final class StartConditions {
      * Returns true when the bundles have started, the best providers are bound, and none that wrote the data is missing. Returns
      * false if the start is no longer wanted before that.
      *
+     * @param deployed says which providers of a deployment are still being installed
      * @param step is told which provider the member waits for
      */
-    boolean awaitProviders(DataDirectory directory, BooleanSupplier wanted, Consumer<String> step) throws IOException {
+    boolean awaitProviders(DataDirectory directory, Supplier<String> deployed, BooleanSupplier wanted, Consumer<String> step) throws IOException {
         // Which providers wrote the data is known only when the data is in place.
         if (FileChange.finish(directory.root().resolve(DataLayout.MEMBER_JOURNAL))) {
             LOG.warn("finished the work of an interrupted etcdutl in {}", directory.root());
         }
         String reported = "";
         while (await(ServiceRoles.BUNDLES_STARTED, wanted)) {
-            String awaited = providers.awaited(directory);
+            String installing = deployed.get();
+            String awaited = installing.isEmpty() ? providers.awaited(directory) : installing;
             boolean settled = providers.isSettled();
             if (settled && awaited.isEmpty()) {
                 return wanted.getAsBoolean();

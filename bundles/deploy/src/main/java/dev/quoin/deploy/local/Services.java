@@ -111,7 +111,7 @@ public final class Services {
     }
 
     /** Returns the service of the bundle {@code operations} if that runs, without waiting for it. */
-    Optional<ManagedBundles> currentBundles() {
+    public Optional<ManagedBundles> currentBundles() {
         return Optional.ofNullable(bundles.get());
     }
 

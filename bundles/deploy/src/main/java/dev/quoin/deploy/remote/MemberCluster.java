@@ -16,6 +16,7 @@ import dev.quoin.deploy.local.Services;
 import dev.quoin.deploy.plan.Rollout;
 import dev.quoin.deploy.rollout.ClusterAccess;
 import dev.quoin.rpc.etcdserverpb.Compare;
+import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -147,9 +148,20 @@ public record MemberCluster(Services services, PeerClient peers, JarStore jars, 
         }
         List<String> sources =
                 others(List.of()).stream().filter(Peer::follows).map(Peer::id).toList();
+        fetchFrom(
+                peers.otherMembers().stream()
+                        .filter(member -> sources.contains(PeerClient.id(member)))
+                        .toList(),
+                missing,
+                progress);
+    }
+
+    /** Fetches the jars that this member lacks from these members. It need not serve. */
+    public void fetchFrom(List<Member> sources, List<Artifact> wanted, Consumer<String> progress)
+            throws DeployException, IOException {
         List<String> lacking = new ArrayList<>();
-        for (Artifact jar : missing) {
-            if (!download(jar, sources, progress)) {
+        for (Artifact jar : wanted) {
+            if (!jars.has(jar.sha256()) && !download(jar, sources, progress)) {
                 lacking.add(jar.label());
             }
         }
@@ -160,11 +172,11 @@ public record MemberCluster(Services services, PeerClient peers, JarStore jars, 
     }
 
     /** If one member stops delivering, the next one continues at the same offset. */
-    private boolean download(Artifact jar, List<String> sources, Consumer<String> progress)
+    private boolean download(Artifact jar, List<Member> sources, Consumer<String> progress)
             throws DeployException, IOException {
         long offset = 0;
-        for (var member : peers.otherMembers()) {
-            while (offset < jar.size() && sources.contains(PeerClient.id(member))) {
+        for (Member member : sources) {
+            while (offset < jar.size()) {
                 byte[] part = peers.part(member, jar, offset);
                 if (part.length == 0) {
                     break;

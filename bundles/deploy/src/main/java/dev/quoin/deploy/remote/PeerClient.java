@@ -18,6 +18,7 @@ import dev.quoin.rpc.etcdserverpb.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,23 @@ public final class PeerClient {
                 .toList();
         ask(members, page, body, SLOW_LIMIT)
                 .forEach((id, answer) -> parse(answer, type).ifPresent(value -> found.put(id, value)));
+        return found;
+    }
+
+    /**
+     * Returns the answers of those members that follow deployments, for a member that does not serve yet.
+     *
+     * @throws IOException if no member has told whether it does
+     */
+    public List<ClusterProviders> providers(List<Member> members) throws IOException {
+        Collection<PeerResponse> answers =
+                ask(members, ClusterProviders.PAGE, "", limit).values();
+        List<ClusterProviders> found = answers.stream()
+                .flatMap(answer -> parse(answer, ClusterProviders.class).stream())
+                .toList();
+        if (found.isEmpty() && !members.isEmpty() && answers.stream().noneMatch(answer -> answer.status() == 404)) {
+            throw new IOException("no member says which providers are deployed");
+        }
         return found;
     }
 

@@ -66,6 +66,13 @@ public record PeerPages(
         try {
             switch (page) {
                 case "document" -> json(responder, store.get().signed());
+                case ClusterProviders.PAGE ->
+                    json(
+                            responder,
+                            ClusterProviders.of(
+                                    store.get(),
+                                    services.currentBundles()
+                                            .orElseThrow(() -> new IOException("the bundle operations is not running"))));
                 case "inspection" -> json(responder, inspector.inspect());
                 case "check" ->
                     json(

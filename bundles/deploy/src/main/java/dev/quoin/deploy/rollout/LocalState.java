@@ -173,6 +173,11 @@ public record LocalState(
         return intending(intent.withStep(step), undo);
     }
 
+    /** Notes what a new member has installed before its first turn, so that a restart restores the configurations. */
+    public LocalState beginningWith(Content content) {
+        return new LocalState(signed, outcome, failure, joined, content, applied, intent, undo);
+    }
+
     /** Ends the change. */
     LocalState reaching(Content content, long serial) {
         return new LocalState(signed, outcome, failure, joined, content, serial, Intent.NONE, undo);

@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.providers.DeployedProviders;
 import dev.quoin.api.server.Member;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -100,7 +101,9 @@ public final class Readiness {
             }
             String step = waitingFor.get();
             boolean late = System.nanoTime() - end > 0;
-            if (goal == Goal.STARTED && (step.equals(Member.WAITING_FOR_LEADER) || (late && !step.isEmpty()))) {
+            // A new member that waits for its deployed providers goes on only after the operation that installs them.
+            boolean waits = step.equals(Member.WAITING_FOR_LEADER) || step.startsWith(DeployedProviders.WAITING);
+            if (goal == Goal.STARTED && (waits || (late && !step.isEmpty()))) {
                 return null;
             }
             if (late) {

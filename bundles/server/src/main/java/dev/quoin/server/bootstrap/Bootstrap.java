@@ -149,8 +149,20 @@ public final class Bootstrap {
         }
     }
 
-    private Booted takePlace(ListedPlace found) throws IOException {
+    /** Throws unless the member has the providers that its cluster has deployed. Call it before a file is written. */
+    private void requireProviders(RemoteCluster cluster) throws IOException, BootException {
+        if (source.lacksProviders(cluster)) {
+            // They may be unable to read this file. The member then joins like one that has lost its data.
+            files.deleteNewId();
+            throw new ProvidersMissingException();
+        }
+    }
+
+    private Booted takePlace(ListedPlace found) throws IOException, BootException {
         RemoteCluster cluster = found.cluster();
+        if (!found.founds()) {
+            requireProviders(cluster);
+        }
         List<ClusterMember> founders = found.founds() ? cluster.members() : List.of();
         files.setFounders(founders);
         files.setForks(found.forks());
@@ -168,6 +180,7 @@ public final class Bootstrap {
         if (source.joinsByItself()) {
             createDirectories();
             RemoteCluster cluster = source.addSelf(lookup("--join joins a running cluster"));
+            requireProviders(cluster);
             files.setJoining(cluster.members());
             return enter(cluster, options.advertisePeerUrls());
         }
@@ -188,6 +201,7 @@ public final class Bootstrap {
         createDirectories();
         RemoteCluster cluster = lookup("--initial-cluster-state=existing joins a running cluster")
                 .join(configured, options.requestedRelease());
+        requireProviders(cluster);
         return enter(cluster, configured.ownUrls());
     }
 

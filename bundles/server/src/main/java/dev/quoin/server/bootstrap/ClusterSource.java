@@ -5,15 +5,19 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.api.discovery.Discovery;
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.DiscoverySettings;
+import dev.quoin.api.providers.DeployedProviders;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +82,18 @@ final class ClusterSource {
                     }
                 }));
         return requireNonNull(found.get());
+    }
+
+    /** Returns whether the cluster that this member joins has deployed providers that it lacks. */
+    boolean lacksProviders(RemoteCluster cluster) throws BootException {
+        DeployedProviders deployed = source.deployedProviders();
+        if (deployed == null) {
+            return false;
+        }
+        Map<Long, List<String>> others = cluster.members().stream()
+                .filter(member -> member.started() && !SameUrls.same(member.peerUrls(), options.advertisePeerUrls()))
+                .collect(Collectors.toMap(ClusterMember::id, ClusterMember::peerUrls));
+        return waits.await(deployed.areMissing(cluster.id(), others));
     }
 
     /** Warns that the flags of a discovery service have no effect on a member with a log. */

@@ -6,6 +6,7 @@ import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.api.endpoint.PortsOpen;
 import dev.quoin.api.join.JoinSettings;
 import dev.quoin.api.join.Joining;
+import dev.quoin.api.providers.DeployedProviders;
 import dev.quoin.api.settings.SettingsCheck;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class DiscoverySource {
     @Reference(service = PortsOpen.class, cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ServiceReference<PortsOpen> ports;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable DeployedProviders deployedProviders;
+
     @Activate
     private @Nullable BundleContext context;
 
@@ -69,6 +73,11 @@ public final class DiscoverySource {
     /** Null while the bundle is not active. */
     public @Nullable Joining joining() {
         return joining;
+    }
+
+    /** Null unless the member follows deployments. */
+    public @Nullable DeployedProviders deployedProviders() {
+        return deployedProviders;
     }
 
     /** Returns the value of {@code --join-replace}. */
