@@ -4,12 +4,8 @@ import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.EngineMissingException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddedEngines {
     private static final String FRAMEWORK = "dev.quoin.launcher.offline.EngineFramework";
-    private static final List<String> LAUNCHER_JARS =
-            List.of("launcher.jar", "org.apache.felix.framework.jar", "settings.jar", "lib.log.jar");
+    
 
     private record Key(Path dataDirectory, String engine) {}
 
     /** An engine stays loaded until the tool exits, because a JVM can load a native library only once. */
     private static final Map<Key, BackendFactory> LOADED = new HashMap<>();
 
-    private static @Nullable ClassLoader launcher;
+    
 
     private final Path home;
     private final Path dataDirectory;
@@ -39,10 +34,7 @@ final class AddedEngines {
 
     /** Returns null if this program does not run from a distribution. */
     static @Nullable AddedEngines of(Path dataDirectory) {
-        String home = System.getProperty("quoin.home");
-        return home == null || !Files.exists(Path.of(home, "lib", "launcher.jar"))
-                ? null
-                : new AddedEngines(Path.of(home).toAbsolutePath(), dataDirectory.toAbsolutePath());
+        return LauncherLoader.home().map(home -> new AddedEngines(home, dataDirectory.toAbsolutePath())).orElse(null);
     }
 
     /** Returns the engine of that name, or any engine if the name is empty. */
@@ -56,10 +48,7 @@ final class AddedEngines {
             return engine;
         }
         try {
-            if (launcher == null) {
-                launcher = new LauncherLoader(home);
-            }
-            engine = (BackendFactory) launcher.loadClass(FRAMEWORK)
+            engine = (BackendFactory) LauncherLoader.of(home).loadClass(FRAMEWORK)
                     .getMethod("load", Path.class, Path.class, String.class)
                     .invoke(null, home, key.dataDirectory(), key.engine());
         } catch (IOException | ReflectiveOperationException e) {
@@ -71,22 +60,5 @@ final class AddedEngines {
         }
         LOADED.put(key, engine);
         return engine;
-    }
-
-    /** Loads the launcher and Felix. It shares only the package of {@link BackendFactory} with the tool. */
-    private static final class LauncherLoader extends URLClassLoader {
-        LauncherLoader(Path home) throws IOException {
-            super("quoin-launcher", new URL[0], getPlatformClassLoader());
-            for (String jar : LAUNCHER_JARS) {
-                addURL(home.resolve("lib").resolve(jar).toUri().toURL());
-            }
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            return name.startsWith(BackendFactory.class.getPackageName() + ".")
-                    ? Class.forName(name, false, BackendFactory.class.getClassLoader())
-                    : super.findClass(name);
-        }
     }
 }

@@ -4,7 +4,10 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
+import dev.quoin.api.providers.StorageProviders;
 import dev.quoin.server.providers.FrameworkProviders;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.osgi.framework.BundleContext;
@@ -69,6 +72,11 @@ public final class ProvidersComponent implements Providers {
     @Override
     public List<String> notes() {
         return providers.notes();
+    }
+
+    @Override
+    public StorageProviders forTool(Path dataDirectory, Path walDirectory) throws IOException {
+        return providers.forTool(dataDirectory, walDirectory);
     }
 
     FrameworkProviders all() {

@@ -5,25 +5,19 @@ import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.MemberBundles;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
-import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Starts installed bundles one by one until a storage engine is registered. It never starts the member. */
 final class EngineSearch {
@@ -32,16 +26,13 @@ final class EngineSearch {
 
     private final BundleContext context;
     private final String name;
-    private final Collection<String> problems;
+    private final ToolFramework framework;
 
-    /**
-     * @param name the engine's name; if it is empty, any engine is accepted
-     * @param problems receives the reasons why bundles provide no engine
-     */
-    EngineSearch(BundleContext context, String name, Collection<String> problems) {
-        this.context = context;
+    /** @param name the engine's name; if it is empty, any engine is accepted */
+    EngineSearch(ToolFramework framework, String name) {
+        this.context = framework.context();
         this.name = name;
-        this.problems = problems;
+        this.framework = framework;
     }
 
     /** Starts the bundles that may be engines, each after the libraries that it imports. */
@@ -57,7 +48,7 @@ final class EngineSearch {
         Semaphore changes = new Semaphore(0);
         context.addServiceListener((AllServiceListener) event -> changes.release());
         Optional<BackendFactory> engine = startUntilFound(Arrays.stream(context.getBundles())
-                        .filter(EngineSearch::isThirdParty)
+                        .filter(ToolFramework::isThirdParty)
                         .toList())
                 .or(this::declared);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REGISTRATION_SECONDS_MAX);
@@ -68,7 +59,7 @@ final class EngineSearch {
             engine = registered();
         }
         for (Bundle bundle : incomplete()) {
-            report(bundle, new ComponentProblems(context).of(bundle.getSymbolicName()));
+            framework.report(bundle, new ComponentProblems(context).of(bundle.getSymbolicName()));
         }
         return engine;
     }
@@ -89,37 +80,14 @@ final class EngineSearch {
     }
 
     private Optional<BackendFactory> startUntilFound(List<Bundle> bundles) {
-        Set<Bundle> seen = new HashSet<>();
         for (Bundle bundle : bundles) {
-            start(bundle, seen);
+            framework.start(bundle);
             Optional<BackendFactory> engine = registered();
             if (engine.isPresent()) {
                 return engine;
             }
         }
         return Optional.empty();
-    }
-
-    private void start(Bundle bundle, Set<Bundle> seen) {
-        if (!seen.add(bundle)
-                || bundle.getState() == Bundle.ACTIVE
-                || bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null) {
-            return;
-        }
-        context.getBundle().adapt(FrameworkWiring.class).resolveBundles(List.of(bundle));
-        BundleWiring wiring = bundle.adapt(BundleWiring.class);
-        if (wiring != null) {
-            for (BundleWire wire : wiring.getRequiredWires(null)) {
-                if (isThirdParty(wire.getProvider().getBundle())) {
-                    start(wire.getProvider().getBundle(), seen);
-                }
-            }
-        }
-        try {
-            bundle.start();
-        } catch (BundleException e) {
-            report(bundle, e.getMessage() + (e.getCause() == null ? "" : " " + e.getCause()));
-        }
     }
 
     private Optional<BackendFactory> registered() {
@@ -153,7 +121,7 @@ final class EngineSearch {
                     }
                 }
             } catch (ServiceConfigurationError | LinkageError e) {
-                report(bundle, e.toString());
+                framework.report(bundle, e.toString());
             }
         }
         return Optional.empty();
@@ -161,13 +129,5 @@ final class EngineSearch {
 
     private boolean isWanted(BackendFactory engine) {
         return name.isEmpty() || engine.name().equals(name);
-    }
-
-    private static boolean isThirdParty(Bundle bundle) {
-        return !String.valueOf(bundle.getSymbolicName()).startsWith("dev.quoin.");
-    }
-
-    private void report(Bundle bundle, String problem) {
-        problems.add("bundle " + bundle.getSymbolicName() + ": " + problem);
     }
 }

@@ -1,5 +1,8 @@
 package dev.quoin.api.providers;
 
+import dev.quoin.api.storage.RefusedException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
@@ -26,4 +29,12 @@ public interface Providers {
 
     /** Returns what the providers' inspectors say of the member's data directory. It blocks on disk I/O. */
     List<String> notes();
+
+    /**
+     * Returns the best providers to an offline tool, in a framework without a member. It blocks on disk I/O. Call it once they are
+     * {@linkplain #isSettled settled}.
+     *
+     * @throws RefusedException if the member would wait for a provider, or one refuses the directory
+     */
+    StorageProviders forTool(Path dataDirectory, Path walDirectory) throws IOException;
 }

@@ -1,5 +1,7 @@
 package dev.quoin.deploy.format;
 
+import dev.quoin.os.Text;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -16,5 +18,13 @@ public record Setting(Kind kind, List<String> values) {
         FILE,
         /** The value is that of an environment variable of the member's process. */
         ENV
+    }
+
+    /** Returns the value that a file of the kind {@link Kind#FILE} holds. */
+    public static String ofFile(byte[] content) throws IOException {
+        String text = Text.decode(content);
+        // Spaces may be part of a secret. The line break and the blank lines after it are not.
+        int end = text.stripTrailing().length();
+        return text.substring(0, end) + text.substring(end).lines().findFirst().orElse("");
     }
 }

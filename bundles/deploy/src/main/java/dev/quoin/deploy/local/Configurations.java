@@ -8,7 +8,6 @@ import dev.quoin.deploy.format.Setting;
 import dev.quoin.deploy.format.Sha256;
 import dev.quoin.deploy.rollout.ConfigurationAccess;
 import dev.quoin.os.FailureText;
-import dev.quoin.os.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -254,11 +253,7 @@ public record Configurations(ConfigurationAdmin admin, BundleContext context, Se
             if (Files.size(file) > SECRET_BYTES_MAX || !Files.isRegularFile(file)) {
                 throw new DeployException(subject + " names " + path + ", which is not a file of at most 1 MiB");
             }
-            String text = Text.decode(Files.readAllBytes(file));
-            // Spaces may be part of a secret. The line break and the blank lines after it are not.
-            int end = text.stripTrailing().length();
-            return text.substring(0, end)
-                    + text.substring(end).lines().findFirst().orElse("");
+            return Setting.ofFile(Files.readAllBytes(file));
         } catch (IOException | InvalidPathException e) {
             throw new DeployException(
                     subject + " needs the UTF-8 file " + path + ", which the member cannot read: "

@@ -2,6 +2,7 @@ package dev.quoin.server.offline;
 
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.providers.Provider;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImages;
@@ -18,6 +19,7 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.providers.DataCheck;
+import dev.quoin.server.providers.DirectoryListing;
 import dev.quoin.server.providers.ProviderFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,6 +70,16 @@ public final class MemberFiles {
         state.delete();
         migrations.deleteMarkers();
         new ProviderFiles(directory.snap()).delete();
+    }
+
+    /** See {@link ProviderFiles#create}. */
+    public static void recordProviders(Path snap, List<Provider> providers) throws IOException {
+        new ProviderFiles(snap).create(providers);
+    }
+
+    /** Returns the files that the member reads through the disk. */
+    public List<Path> filesInUse() throws IOException {
+        return DirectoryListing.of(directory).files();
     }
 
     /** See {@link DataCheck#foreignFiles}. */

@@ -63,7 +63,7 @@ public record DataCheck(
     }
 
     /**
-     * For the offline tools: returns why Quoin's own providers cannot read what third parties have written.
+     * For the offline tools: returns why their providers cannot read what third parties have written.
      *
      * @param running whether the member has locked the log, so that only its snapshot can be read
      */
@@ -81,7 +81,7 @@ public record DataCheck(
         return problem(services, record.left(), 0)
                 .map(problem -> directory.root() + " was written through "
                         + writers.stream().map(ThirdParty::bundle).distinct().collect(Collectors.joining(", "))
-                        + ", and this tool has only Quoin's own providers: " + problem
+                        + ", and the providers of this command cannot read it: " + problem
                         + ". Nothing was changed. Use etcdctl on the running member, or replace the member if its data is"
                         + " damaged");
     }

@@ -1,9 +1,15 @@
 package dev.quoin.server.providers;
 
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.ProviderChange;
 import dev.quoin.api.providers.Providers;
+import dev.quoin.api.providers.StorageProviders;
+import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.storage.RefusedException;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.config.DataDirectory;
@@ -12,6 +18,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -111,6 +118,35 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     @Override
     public List<String> notes() {
         return guard.directory().map(inspectors::status).orElse(List.of());
+    }
+
+    @Override
+    public StorageProviders forTool(Path dataDirectory, Path walDirectory) throws IOException {
+        DataDirectory directory = DataDirectory.of(dataDirectory, walDirectory.toString());
+        String awaited = guard.awaited(new ProviderFiles(directory.snap()), StorageProviders.SERVICES);
+        if (!awaited.isEmpty()) {
+            throw new RefusedException("nothing was changed, because the member would be " + awaited);
+        }
+        inspectors.check(directory);
+        return new StorageProviders(
+                fence(Disk.class, best(Disk.class)),
+                fence(WriteAheadLogs.class, best(WriteAheadLogs.class)),
+                fence(SnapshotFiles.class, best(SnapshotFiles.class)),
+                fence(DatabaseImages.class, best(DatabaseImages.class)),
+                best(Stores.class),
+                registrations.thirdParties().stream()
+                        .filter(one -> StorageProviders.SERVICES.contains(one.service()))
+                        .map(one -> new Provider(one.service(), one.bundle(), one.version(), 0, Provider.Role.WRAPS))
+                        .toList());
+    }
+
+    private <T> T best(Class<T> type) throws RefusedException {
+        ServiceReference<T> reference = context.getServiceReference(type);
+        T service = reference == null ? null : context.getService(reference);
+        if (service == null) {
+            throw new RefusedException("the provider of " + type.getName() + " does not start");
+        }
+        return service;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.quoin.server.providers;
 
 import com.google.gson.Gson;
+import dev.quoin.api.providers.Provider;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.os.FileOperations;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +94,15 @@ public record ProviderFiles(Path snap) {
             FileOperations.delete(requirement(bundle));
         }
         FileOperations.syncDirectory(snap);
+    }
+
+    /** Records the providers with which a tool has written a new directory, so that the member waits for them. */
+    public void create(List<Provider> providers) throws IOException {
+        List<ThirdParty> writers = providers.stream()
+                .map(one -> new ThirdParty(one.service(), one.bundle(), one.version()))
+                .toList();
+        write(new ProviderRecord(ProviderRecord.VERSION, writers, null, Holdings.NONE));
+        setRequired(writers.stream().map(ThirdParty::bundle).collect(Collectors.toSet()));
     }
 
     /** Forgets all providers, for a directory that goes back to etcd. */

@@ -60,7 +60,7 @@ final class BackupCommand extends OfflineCommand {
     @Override
     void run() throws IOException, CommandException {
         OfflineMember source = directories.member().requireReadable();
-        OfflineMember target = OfflineMember.at(backupDirectory, optional(backupWalDirectory));
+        OfflineMember target = source.copyAt(backupDirectory, optional(backupWalDirectory));
         StoppedMember.requireLog(source);
         for (Path directory : List.of(target.memberDirectory(), target.walDirectory())) {
             if (!target.disk().list(directory).isEmpty()) {

@@ -7,6 +7,7 @@ import dev.quoin.api.wal.WalException;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.server.offline.CurrentCopy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,38 +32,50 @@ final class Databases {
     }
 
     /**
-     * The member whose data directory a path is, or whose {@code member/snap/db}. In a directory of Quoin's, that name stands for the
+     * The data directory that a path is, or whose {@code member/snap/db}. In a directory of Quoin's, that name stands for the
      * backend, so that scripts which name the file work.
      */
-    static Optional<OfflineMember> memberAt(Path path, @Nullable Path walDirectory) {
+    static Optional<Path> dataDirectoryOf(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         if (Files.isDirectory(path)) {
-            return Optional.of(OfflineMember.at(path, walDirectory));
+            return Optional.of(path);
         }
         return absolute.endsWith(IN_DATA_DIRECTORY)
-                ? Optional.of(OfflineMember.at(absolute.resolve("../../..").normalize(), walDirectory))
+                ? Optional.of(absolute.resolve("../../..").normalize())
                 : Optional.empty();
+    }
+
+    /** Returns the providers that read a path: the member's for one of its own files, and Quoin's for a user's snapshot. */
+    static OfflineMember readerOf(Path path, @Nullable Path walDirectory, ProviderOptions providers) throws IOException {
+        Optional<Path> data = dataDirectoryOf(path);
+        if (data.isPresent()) {
+            return providers.member(data.get(), walDirectory);
+        }
+        Path parent = path.toAbsolutePath().resolve("..").normalize();
+        // A path that is no directory has no store, so only the providers are taken.
+        return parent.endsWith(Path.of(DataLayout.MEMBER, DataLayout.SNAP)) && !path.toString().endsWith(".imported")
+                ? providers.member(parent.resolve("../..").normalize(), null).copyAt(path, null)
+                : OfflineMember.at(path, null);
     }
 
     /**
      * Opens a bbolt file, or a data directory with the writes in its WAL, for a command that only reports. Without a readable WAL it
      * reports on the store alone, and says so. The result has a database.
      */
-    static StoredState open(Path path, Consumer<String> warnings) throws IOException, CommandException {
-        Optional<OfflineMember> member =
-                memberAt(path, null).filter(found -> Files.isDirectory(path) || isQuoin(found));
-        if (member.isEmpty()) {
-            return openWithoutLog(path);
+    static StoredState open(Path path, ProviderOptions providers, Consumer<String> warnings) throws IOException, CommandException {
+        OfflineMember member = readerOf(path, null, providers);
+        if (!Files.isDirectory(path) && !isQuoin(member)) {
+            return openWithoutLog(path, member);
         }
-        String problem = "there is no WAL in " + member.get().walDirectory();
-        if (!member.get().walSegments().isEmpty()) {
+        String problem = "there is no WAL in " + member.walDirectory();
+        if (!member.walSegments().isEmpty()) {
             try {
-                return new LatestData(member.get(), Databases::temporaryDirectory, warnings).open();
+                return new LatestData(member, Databases::temporaryDirectory, warnings).open();
             } catch (WalException e) {
                 problem = String.valueOf(e.getMessage());
             }
         }
-        StoredState state = openWithoutLog(path);
+        StoredState state = openWithoutLog(path, member);
         warnings.accept("Warning: the result may lack the member's last writes, because " + problem);
         return state;
     }
@@ -74,9 +87,8 @@ final class Databases {
                 Path.of(parent.isEmpty() ? System.getProperty("java.io.tmpdir") : parent), "quoin-replay-");
     }
 
-    /** Opens a bbolt file, or the store of a data directory. The result has a database. */
-    static StoredState openWithoutLog(Path path) throws IOException, CommandException {
-        OfflineMember member = memberAt(path, null).orElseGet(() -> OfflineMember.at(path, null));
+    /** Opens a bbolt file, or the store of a data directory, through its {@link #readerOf reader}. The result has a database. */
+    static StoredState openWithoutLog(Path path, OfflineMember member) throws IOException, CommandException {
         if (!isQuoin(member)) {
             Path file = Files.isDirectory(path) ? etcdFile(member) : path;
             return StoredState.isCheckpoint(file.getFileName().toString())

@@ -24,7 +24,7 @@ final class DefragCommand extends OfflineCommand {
     private DirectoryOptions directories = new DirectoryOptions();
 
     @Override
-    void run() throws CommandException {
+    void run() throws IOException, CommandException {
         OfflineMember member = directories.member();
         try {
             defragment(member.requireReadable(), progress(), err()::println);

@@ -1,7 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
-import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.ctl.offline.ImageFile;
+import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +23,11 @@ final class DigestCheck {
     }
 
     /** Starts the check. A file without a digest is refused at once. */
-    static DigestCheck start(DatabaseImages images, Path file) throws IOException {
-        if (!ImageFile.hasDigest(file)) {
+    static DigestCheck start(OfflineMember reader, Path file) throws IOException {
+        if (!ImageFile.hasDigest(reader.disk(), file)) {
             throw new IOException(MISSING);
         }
-        FutureTask<Boolean> task = new FutureTask<>(() -> images.verifyDigest(file));
+        FutureTask<Boolean> task = new FutureTask<>(() -> reader.images().verifyDigest(file));
         new Thread(task, "snapshot-digest").start();
         return new DigestCheck(task);
     }

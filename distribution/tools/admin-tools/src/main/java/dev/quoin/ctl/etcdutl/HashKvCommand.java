@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.ProviderOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,10 +27,13 @@ final class HashKvCommand extends OfflineCommand {
     @Option(names = "--rev", paramLabel = "N", description = "The last revision to hash (default: the latest).")
     private long requested;
 
+    @Mixin
+    private ProviderOptions providers = new ProviderOptions();
+
     @Override
     void run() throws IOException, CommandException {
         Report report = report();
-        try (StoredState state = Databases.open(file, err()::println)) {
+        try (StoredState state = Databases.open(file, providers, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
             progress().delay();
             progress().step("Reading the database", 0);

@@ -93,6 +93,7 @@ final class NewDirectory implements AutoCloseable {
     }
 
     void commit() throws IOException {
+        member.recordProviders(snapDirectory());
         disk.syncDirectory(snapDirectory());
         disk.syncDirectory(part);
         member.restoreOwners();

@@ -7,6 +7,7 @@ import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.common.file.FileChange;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.server.offline.NewCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,8 +34,9 @@ final class RestoreCommand extends OfflineCommand {
     /** In the new data directory, whose disk has room for the data. */
     private static final String SCRATCH = DataLayout.MEMBER + ".replay";
 
-    /** What an interrupted restore leaves in the data directory. */
+    /** The bundles that the new member is to start with, and what an interrupted restore leaves in the data directory. */
     private static final List<String> LEFTOVERS = List.of(
+            "quoin.bundles",
             NewDirectory.PART,
             SCRATCH,
             FileChange.part(Path.of(DataLayout.MEMBER_JOURNAL)).toString());
@@ -105,13 +108,16 @@ final class RestoreCommand extends OfflineCommand {
     @Option(names = "--initial-memory-map-size", hidden = true)
     String memoryMapSize = "";
 
+    @Mixin
+    private ProviderOptions providers = new ProviderOptions();
+
     @Override
     void run() throws IOException, CommandException {
         Path file = file(files);
         long bump = bump();
         NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
-        OfflineMember member = OfflineMember.at(data, optional(walDirectory));
+        OfflineMember member = providers.member(data, optional(walDirectory));
         member.requireFinished();
         if (Files.isRegularFile(data) || !LEFTOVERS.containsAll(member.disk().list(data))) {
             throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
@@ -119,10 +125,15 @@ final class RestoreCommand extends OfflineCommand {
         if (member.disk().exists(member.walDirectory())) {
             throw new CommandException("wal-dir \"" + walDirectory + "\" exists");
         }
+        OfflineMember source = Databases.readerOf(file, optional(sourceWalDirectory), providers);
+        if (source.hasProviders() && !member.hasProviders()) {
+            // A copy of a member's files is not written past its providers. The new member waits for them.
+            member = source.copyAt(data, optional(walDirectory));
+        }
         long revision;
         member.disk().delete(data.resolve(SCRATCH));
-        try (StoredState state = open(file, member)) {
-            DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(member.images(), file);
+        try (StoredState state = open(file, source, member)) {
+            DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(source, file);
             try {
                 EditedDatabase database = edit(state, bump);
                 revision = Schema.latestRevision(database);
@@ -158,14 +169,14 @@ final class RestoreCommand extends OfflineCommand {
     }
 
     /** A member's store is restored with the writes that are only in its WAL. */
-    private StoredState open(Path file, OfflineMember target) throws IOException, CommandException {
+    private StoredState open(Path file, OfflineMember source, OfflineMember target) throws IOException, CommandException {
         Path wal = optional(sourceWalDirectory);
-        OfflineMember source = Databases.memberAt(file, wal).orElse(null);
-        if (wal != null && (source == null || !Files.isDirectory(wal))) {
+        boolean isMember = Databases.dataDirectoryOf(file).isPresent();
+        if (wal != null && (!isMember || !Files.isDirectory(wal))) {
             throw new CommandException("--source-wal-dir must be a directory, and FILE a member's data directory");
         }
-        if (source == null || !skipHashCheck) {
-            return Databases.openWithoutLog(file);
+        if (!isMember || !skipHashCheck) {
+            return Databases.openWithoutLog(file, source);
         }
         boolean etcdsFile = !Files.isDirectory(file) && !Databases.isQuoin(source);
         String withoutLog = "If the WAL is lost, give an empty directory as --source-wal-dir; the restore then lacks"
@@ -177,7 +188,7 @@ final class RestoreCommand extends OfflineCommand {
             }
             err().println("Warning: there is no WAL in " + source.walDirectory()
                     + ", so the restore may lack the member's last writes");
-            return Databases.openWithoutLog(file);
+            return Databases.openWithoutLog(file, source);
         }
         Path scratch = target.dataDirectory().resolve(SCRATCH);
         LatestData.Scratch create = () -> {

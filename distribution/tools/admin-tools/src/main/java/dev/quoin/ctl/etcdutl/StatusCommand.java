@@ -8,6 +8,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.ImageFile;
+import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.gocompat.text.ByteSize;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,12 +20,16 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "status", description = "Prints a snapshot's hash, revision, number of keys and size.")
 final class StatusCommand extends OfflineCommand {
     @Parameters(paramLabel = "FILE", description = "A snapshot, a database file, or a stopped member's data directory.")
     private List<Path> files = new ArrayList<>();
+
+    @Mixin
+    private ProviderOptions providers = new ProviderOptions();
 
     private final CRC32C hash = new CRC32C();
     private final Set<ByteString> liveKeys = new HashSet<>();
@@ -37,7 +42,7 @@ final class StatusCommand extends OfflineCommand {
         Report report = report();
         // From 3.6 on the total counts live keys; before, the pairs of all buckets.
         boolean recent = level() >= 6;
-        try (StoredState state = Databases.open(file, err()::println)) {
+        try (StoredState state = Databases.open(file, providers, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
             ImageFile image = new ImageFile(database);
             progress().delay();

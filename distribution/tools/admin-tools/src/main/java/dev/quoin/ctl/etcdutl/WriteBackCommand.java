@@ -2,6 +2,7 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
+import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,8 @@ final class WriteBackCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, CommandException {
         ClusterVersion version = target == null ? null : ClusterVersion.parse(target);
-        spec.commandLine().getOut().println(new WriteBack(directories.member().requireReadable(), version).run());
+        OfflineMember member = directories.member().forEtcd().keepingOwners().requireReadable();
+        spec.commandLine().getOut().println(new WriteBack(member, version).run());
         return 0;
     }
 }

@@ -1,7 +1,9 @@
 package dev.quoin.ctl.offline;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that name a member's directories; a picocli mixin. */
@@ -12,7 +14,10 @@ public final class DirectoryOptions {
     @Option(names = "--wal-dir", paramLabel = "DIR", description = "The member's --wal-dir, if it has one.")
     private @Nullable Path wal;
 
-    public OfflineMember member() {
-        return OfflineMember.at(data, wal).keepingOwners();
+    @Mixin
+    private ProviderOptions providers = new ProviderOptions();
+
+    public OfflineMember member() throws IOException {
+        return providers.member(data, wal).keepingOwners();
     }
 }

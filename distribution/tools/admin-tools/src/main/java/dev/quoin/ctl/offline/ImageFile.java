@@ -3,6 +3,7 @@ package dev.quoin.ctl.offline;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.snapshot.bbolt.BboltFile;
 import dev.quoin.snapshot.bbolt.LaidOutImage;
@@ -21,8 +22,13 @@ import java.util.stream.Stream;
  */
 public record ImageFile(BackendSnapshot database) {
     /** Returns whether the path is a file that ends with a SHA-256 digest. */
-    public static boolean hasDigest(Path path) throws IOException {
-        return Files.isRegularFile(path) && SavedDigest.isPresent(Files.size(path));
+    public static boolean hasDigest(Disk disk, Path path) throws IOException {
+        if (!Files.isRegularFile(path)) {
+            return false;
+        }
+        try (DiskFile file = disk.openReadOnly(path)) {
+            return SavedDigest.isPresent(file.size());
+        }
     }
 
     /** Writes the database into an empty file in one pass, and reports the number of bytes written so far. */

@@ -4,10 +4,14 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.env.FileStart;
+import dev.quoin.api.providers.Provider;
+import dev.quoin.api.providers.StorageProviders;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.api.storage.Stores;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -28,18 +32,31 @@ import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
 import dev.quoin.wal.SegmentedLogs;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data directory, with the providers that read and write it outside the framework.
+ * A member's data directory, with the providers that read and write it.
  *
  * <p>Creating one opens nothing, and the directory need not exist.
  */
 public final class OfflineMember {
+
+    /** A format of a provider's own shows in this many bytes at the start of a file. */
+    private static final int COMPARED_BYTES = 64 << 10;
+
+    /** The disk below all providers. */
+    private final Disk local;
+
+    /** The providers of a member that has third parties' ones; else null. */
+    private final @Nullable StorageProviders providers;
+
     private final Disk disk;
     private final Clock clock = new SystemClock();
     private final Path dataDirectory;
@@ -49,17 +66,81 @@ public final class OfflineMember {
 
     /** @param walDirectory null for {@code member/wal} in the data directory */
     public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
-        this.disk = disk;
+        this(disk, null, dataDirectory, walDirectory);
+    }
+
+    private OfflineMember(Disk local, @Nullable StorageProviders providers, Path dataDirectory, @Nullable Path walDirectory) {
+        this.local = local;
+        this.providers = providers;
+        this.disk = providers == null ? local : providers.disk();
         this.dataDirectory = dataDirectory;
         this.walDirectory = walDirectory == null ? memberDirectory().resolve(DataLayout.WAL) : walDirectory;
     }
 
-    /** A directory on this machine's file system. */
+    /** A directory on this machine's file system, with Quoin's own providers. For a member's, see {@link ProviderOptions#member}. */
     public static OfflineMember at(Path dataDirectory, @Nullable Path walDirectory) {
-        OwnerKeepingDisk disk = new OwnerKeepingDisk();
-        OfflineMember member = new OfflineMember(disk, dataDirectory, walDirectory);
-        disk.restoreOwnersWith(member::restoreOwners);
+        return of(new OwnerKeepingDisk(), null, dataDirectory, walDirectory);
+    }
+
+    private static OfflineMember of(Disk local, @Nullable StorageProviders providers, Path data, @Nullable Path wal) {
+        OfflineMember member = new OfflineMember(local, providers, data, wal);
+        if (local instanceof OwnerKeepingDisk keeping) {
+            keeping.restoreOwnersWith(member::restoreOwners);
+        }
         return member;
+    }
+
+    OfflineMember onProviders(ProviderSearch search) throws IOException {
+        return search.find(this)
+                .map(found -> of(local, found, dataDirectory, walDirectory))
+                .orElse(this);
+    }
+
+    /** Returns whether a third party's provider reads or writes the files. */
+    public boolean hasProviders() {
+        return providers != null;
+    }
+
+    /** Returns another directory with the same providers, for a copy of this one's data. */
+    public OfflineMember copyAt(Path otherData, @Nullable Path otherWal) {
+        return of(local, providers, otherData, otherWal);
+    }
+
+    /** Makes the member of a new directory wait for the providers that have written it. */
+    public void recordProviders(Path newSnapDirectory) throws IOException {
+        if (providers != null) {
+            MemberFiles.recordProviders(newSnapDirectory, providers.thirdParties());
+        }
+    }
+
+    /**
+     * Returns this directory with the providers that read and write etcd's formats. The store is still read through the member's.
+     * Throws if a provider has a file in a format of its own.
+     */
+    public OfflineMember forEtcd() throws IOException, CommandException {
+        if (providers == null) {
+            return this;
+        }
+        for (Path file : files().filesInUse()) {
+            if (!Arrays.equals(head(disk, file), head(local, file))) {
+                throw new CommandException("etcd cannot read " + file + ", which was written through "
+                        + providers.thirdParties().stream().map(Provider::bundle).distinct().collect(Collectors.joining(", "))
+                        + "; nothing was changed. Turn that provider off and run 'quoin rewrite' first, or use"
+                        + " 'etcdctl snapshot save' and etcd's own restore");
+            }
+        }
+        OfflineMember own = new OfflineMember(local, dataDirectory, walDirectory);
+        return of(
+                local,
+                new StorageProviders(local, own.logs(), own.snapshots(), own.images(), providers.stores(), List.of()),
+                dataDirectory,
+                walDirectory);
+    }
+
+    private static byte[] head(Disk from, Path path) throws IOException {
+        try (DiskFile file = from.openReadOnly(path)) {
+            return Channels.newInputStream(new FileStart(file)).readNBytes(COMPARED_BYTES);
+        }
     }
 
     /**
@@ -162,17 +243,21 @@ public final class OfflineMember {
 
     /** WAL segments. */
     public WriteAheadLogs logs() {
-        return new SegmentedLogs(disk, clock);
+        return providers == null ? new SegmentedLogs(disk, clock) : providers.logs();
     }
 
     /** {@code .snap} files. */
     public SnapshotFiles snapshots() {
-        return new DurableSnapshotFiles(disk, clock);
+        return providers == null ? new DurableSnapshotFiles(disk, clock) : providers.snapshots();
     }
 
     /** bbolt files. */
     public DatabaseImages images() {
-        return new BboltImages(disk);
+        return providers == null ? new BboltImages(disk) : providers.images();
+    }
+
+    Stores stores() {
+        return providers == null ? new DirectStores() : providers.stores();
     }
 
     /** The v2 store, which is the payload of a {@code .snap} file. */
@@ -237,7 +322,7 @@ public final class OfflineMember {
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.ofMember(disk, new DirectStores(), dataDirectory);
+        return OfflineBackend.ofMember(disk, stores(), dataDirectory);
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */

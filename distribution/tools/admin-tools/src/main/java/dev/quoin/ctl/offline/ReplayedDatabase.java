@@ -39,7 +39,7 @@ public final class ReplayedDatabase implements BackendSnapshot {
         Closeable resources = () -> member.disk().delete(directory);
         try {
             StateStore store =
-                    OfflineBackend.temporary(member.disk(), directory).open(directory);
+                    OfflineBackend.temporary(member.disk(), member.stores(), directory).open(directory);
             resources = inOrder(store::close, resources);
             Replay replay = Replay.of(
                     base,

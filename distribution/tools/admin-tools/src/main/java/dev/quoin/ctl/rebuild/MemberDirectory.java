@@ -132,6 +132,7 @@ final class MemberDirectory {
             created.save(state, List.of());
             created.sync();
         }
+        offline.recordProviders(part.resolve(DataLayout.SNAP));
         disk.syncDirectory(part);
         Path aside = data.resolve(DataLayout.MEMBER + "." + suffix);
         FileChange change = new FileChange(offline.journal()).rename(member, aside);

@@ -18,6 +18,7 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.FaultyDisk;
@@ -92,7 +93,7 @@ class WriteBackTest {
         for (ThrowingCallable command : List.<ThrowingCallable>of(
                 () -> run(member, disk),
                 () -> DefragCommand.defragment(offline, Progress.hidden(), note -> {}),
-                () -> Databases.open(database, warning -> {}),
+                () -> Databases.open(database, new ProviderOptions(), warning -> {}),
                 () -> StoppedMember.open(offline))) {
             assertThatThrownBy(command).hasMessageContaining("has not been imported yet");
         }
