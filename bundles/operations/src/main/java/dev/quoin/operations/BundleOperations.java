@@ -281,6 +281,12 @@ final class BundleOperations implements Operations {
     }
 
     @Override
+    public Operation rewrite() throws OperationException {
+        RewriteOperation rewrite = new RewriteOperation(delegates.context, delegates.moves, this::providerNotes);
+        return delegates.thread.beginCancellable("rewrite", policy, rewrite::run);
+    }
+
+    @Override
     public Optional<Operation> latest() {
         Optional<Operation> own = delegates.thread.latest();
         boolean idle = own.map(operation -> operation.step().isLast()).orElse(true);

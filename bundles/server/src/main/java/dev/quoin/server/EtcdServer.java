@@ -22,6 +22,7 @@ import dev.quoin.server.bootstrap.IndexSaver;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.StateChecks;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
+import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -284,6 +285,21 @@ final class EtcdServer implements AutoCloseable {
 
     Integrity integrity() {
         return integrity;
+    }
+
+    DataDirectory directory() {
+        return options.directory();
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    /** See {@link IndexSaver#saveAnew}. */
+    void saveIndexAnew() throws IOException {
+        if (indexSaver != null) {
+            indexSaver.saveAnew();
+        }
     }
 
     LogRefill refill() {

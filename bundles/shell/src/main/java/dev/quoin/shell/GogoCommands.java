@@ -19,6 +19,7 @@ public final class GogoCommands {
             "bundle",
             "backend",
             "defrag",
+            "rewrite",
             "follow",
             "cancel",
             "features",
@@ -63,6 +64,11 @@ public final class GogoCommands {
     @Descriptor("defragments the store while serving")
     public void defrag(@Descriptor(SEE_HELP) String[] arguments) throws OperationException {
         run("defrag", arguments);
+    }
+
+    @Descriptor("writes the data directory anew through the present providers, while serving")
+    public void rewrite(@Descriptor(SEE_HELP) String[] arguments) throws OperationException {
+        run("rewrite", arguments);
     }
 
     @Descriptor("shows the progress of the running backend switch or defragmentation, or the last result")

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -149,7 +150,15 @@ final class SegmentedLog implements WriteAheadLog {
     @Override
     public void sync() throws IOException {
         beginWriting();
-        syncWritten();
+        CompletableFuture<Long> request = context.cuts().remove(directory);
+        if (request == null || request.isDone()) {
+            syncWritten();
+        } else {
+            // The prepared file was created before the request.
+            next.close();
+            cut();
+            request.complete(lastIndex + 1);
+        }
         usable = true;
     }
 

@@ -6,6 +6,7 @@ import dev.quoin.api.log.LogReader;
 import dev.quoin.api.log.LogReaders;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.providers.LogSegments;
 import dev.quoin.api.wal.SalvagedLog;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.osgi.service.component.annotations.Activate;
@@ -28,7 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Write-ahead logs in etcd's format. Immediate, because it keeps a log open while no member uses the service. */
 @Component(immediate = true)
-public final class SegmentedLogs implements WriteAheadLogs, LogReaders {
+public final class SegmentedLogs implements WriteAheadLogs, LogReaders, LogSegments {
 
     private final RelayedMeters relay = new RelayedMeters();
     private final WalContext context;
@@ -100,6 +102,13 @@ public final class SegmentedLogs implements WriteAheadLogs, LogReaders {
         } finally {
             streaming.remove(directory);
         }
+    }
+
+    @Override
+    public CompletableFuture<Long> cutAtNextSync(Path directory) {
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        context.cuts().put(directory.toAbsolutePath().normalize(), index);
+        return index;
     }
 
     @Override

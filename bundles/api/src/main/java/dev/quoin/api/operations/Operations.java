@@ -66,6 +66,9 @@ public interface Operations {
     /** Rewrites the member's store to reclaim unused space, while the member keeps serving. */
     Operation defragment() throws OperationException;
 
+    /** Writes all of the member's files anew through its present providers, and deletes the old ones, while the member keeps serving. */
+    Operation rewrite() throws OperationException;
+
     /** Returns the running operation, or else the one that ended last. The result is empty if there has been none. */
     Optional<Operation> latest();
 

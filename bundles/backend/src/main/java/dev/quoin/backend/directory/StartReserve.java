@@ -2,6 +2,7 @@ package dev.quoin.backend.directory;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.common.datadir.DataLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartReserve {
 
-    public static final String FILE = "reserve";
+    public static final String FILE = DataLayout.BACKEND_RESERVE;
 
     /** Room for an engine's recovery, and then for a deletion and a compaction. */
     public static final long BYTES = 32L << 20;

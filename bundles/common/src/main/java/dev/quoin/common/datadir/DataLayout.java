@@ -47,6 +47,9 @@ public final class DataLayout {
     /** The file in {@link #BACKEND} that names the store in use. */
     public static final String BACKEND_MARKER = "active";
 
+    /** The file in {@link #BACKEND} that keeps disk space for the next start. */
+    public static final String BACKEND_RESERVE = "reserve";
+
     /** The end of a checkpoint's name, which begins with its index in 16 hexadecimal digits. */
     public static final String CHECKPOINT_SUFFIX = ".checkpoint";
 

@@ -27,6 +27,7 @@ import dev.quoin.rpc.admin.ListProvidersResponse;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsResponse;
 import dev.quoin.rpc.admin.OperationEvent;
+import dev.quoin.rpc.admin.RewriteRequest;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
 import dev.quoin.rpc.admin.SwitchBackendRequest;
@@ -174,6 +175,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<OperationEvent> observer) {
         follow(observer, operations::defragment);
+    }
+
+    @Override
+    public void rewrite(RewriteRequest request, StreamObserver<OperationEvent> observer) {
+        follow(observer, operations::rewrite);
     }
 
     @Override

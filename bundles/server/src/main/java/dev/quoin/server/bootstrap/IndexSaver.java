@@ -104,6 +104,12 @@ public final class IndexSaver implements Runnable {
         });
     }
 
+    /** Deletes the saved index, so that a new file is saved soon. Any thread that may wait for the disk. */
+    public void saveAnew() throws IOException {
+        file.delete();
+        saved = null;
+    }
+
     private boolean suspect() {
         return state.get().store().readFailed() || damaged.getAsBoolean();
     }

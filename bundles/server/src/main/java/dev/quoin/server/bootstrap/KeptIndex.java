@@ -129,6 +129,11 @@ public final class KeptIndex implements MvccStores {
         }
     }
 
+    /** Deletes the file, after a save that is under way. */
+    synchronized void delete() throws IOException {
+        disk.delete(file);
+    }
+
     /**
      * Deletes the file and saves no other, so that the next start reads all records, and rebuilds the store if one is damaged.
      * Any thread may call this method.

@@ -9,11 +9,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and replaces the small text files in {@code member/snap}. */
 public record TextFiles(DataDirectory directory, Disk disk) {
     private static final int BYTES_MAX = 64 << 10;
+
+    /** Keeps {@link #rewrite} from putting back what a file held before a concurrent change. */
+    private static final ReadWriteLock CHANGES = new ReentrantReadWriteLock();
 
     /** Null for a missing file. {@link Disk#exists} would report an I/O error in the same way. */
     public @Nullable String text(String name) throws IOException {
@@ -30,9 +35,30 @@ public record TextFiles(DataDirectory directory, Disk disk) {
 
     /** Replaces a file atomically and durably; null deletes it. */
     public void set(String name, @Nullable String content) throws IOException {
-        if (Objects.equals(content, text(name))) {
-            return;
+        CHANGES.readLock().lock();
+        try {
+            if (!Objects.equals(content, text(name))) {
+                replace(name, content);
+            }
+        } finally {
+            CHANGES.readLock().unlock();
         }
+    }
+
+    /** Replaces a file with a new one of the same content, if it exists. */
+    public void rewrite(String name) throws IOException {
+        CHANGES.writeLock().lock();
+        try {
+            String content = text(name);
+            if (content != null) {
+                replace(name, content);
+            }
+        } finally {
+            CHANGES.writeLock().unlock();
+        }
+    }
+
+    private void replace(String name, @Nullable String content) throws IOException {
         if (content == null) {
             disk.delete(path(name));
         } else {

@@ -67,7 +67,7 @@ public final class CommittedLog {
     }
 
     /** Lets Raft's log begin after the entries that were added so far. */
-    synchronized void endBlock() {
+    public synchronized void endBlock() {
         blocks.endBlock();
     }
 

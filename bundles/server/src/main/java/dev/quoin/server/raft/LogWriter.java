@@ -1,5 +1,6 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.providers.LogSegments;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Snapshot;
@@ -8,7 +9,9 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -157,6 +160,21 @@ public final class LogWriter {
         flush();
         log.saveMark(mark);
         bytesWritten = log.bytesWritten();
+    }
+
+    /** Begins a new segment, and returns the index in its name. Any thread that may wait for the disk. */
+    public synchronized long cut(LogSegments segments, Path directory) throws IOException {
+        flush();
+        CompletableFuture<Long> index = segments.cutAtNextSync(directory);
+        try {
+            stall.watched(log::sync);
+        } finally {
+            index.cancel(false);
+        }
+        if (index.isCancelled()) {
+            throw new IOException("the provider of the WAL does not use Quoin's segments, so its files cannot be rewritten");
+        }
+        return index.join();
     }
 
     /**

@@ -49,6 +49,12 @@ final class LogRelease {
         }
     }
 
+    /** Deletes all segments that end before an index, however many {@code --max-wals} keeps. A checkpoint must have reached it. */
+    synchronized void allBefore(long index) throws IOException {
+        readers.release(index);
+        log.release(index, 1);
+    }
+
     /** Releases the entries up to a saved snapshot's index, and returns the number of deleted segments. */
     synchronized int upTo(long index) throws IOException {
         readers.release(index);

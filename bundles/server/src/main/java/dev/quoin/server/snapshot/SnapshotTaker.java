@@ -14,6 +14,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
+import dev.quoin.server.raft.CommittedLog;
 import dev.quoin.server.raft.LogWriter;
 import dev.quoin.server.raft.RaftLoop;
 import dev.quoin.server.raft.WalSource;
@@ -43,6 +44,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private final Supplier<MvccStore> keyValues;
     private final Checkpoints checkpoints;
     private final LogWriter log;
+    private final CommittedLog committed;
     private final SnapshotWriter writer;
     private final Consumer<Throwable> failed;
     private final MemberExecutors.Timer timer;
@@ -88,6 +90,7 @@ public final class SnapshotTaker implements AutoCloseable {
         this.keyValues = keyValues;
         this.checkpoints = checkpoints;
         this.log = log;
+        this.committed = readers.log();
         this.logBytesAtSnapshot = -startLogBytes;
         this.startCommit = startCommit;
         this.snapshotIndex = start.index();
@@ -219,7 +222,7 @@ public final class SnapshotTaker implements AutoCloseable {
                     checkpointSoon(loop);
                 }
             });
-            loop.betweenApplies(() -> beginCheckpoint(!store.get().durable(), outcome));
+            loop.betweenApplies(() -> beginCheckpoint(!store.get().durable(), false, outcome));
         });
     }
 
@@ -246,23 +249,47 @@ public final class SnapshotTaker implements AutoCloseable {
      * or the watcher cancels. Must not be called on one of the member's executors.
      */
     public void checkpoint(RaftLoop loop, Watcher watcher) throws BackendException {
+        checkpoint(loop, watcher, false);
+    }
+
+    /** Like {@link #checkpoint(RaftLoop, Watcher)}, but writes one at the applied index even if a recent one exists. */
+    public void newCheckpoint(RaftLoop loop, Watcher watcher) throws BackendException {
+        checkpoint(loop, watcher, true);
+    }
+
+    /** See {@link SnapshotWriter#deleteBefore}. */
+    public CompletableFuture<Boolean> deleteBefore(long index) {
+        return writer.deleteBefore(index);
+    }
+
+    /** The writer of the WAL. */
+    public LogWriter log() {
+        return log;
+    }
+
+    /** The committed entries that are kept for followers and for the backup. */
+    public CommittedLog committed() {
+        return committed;
+    }
+
+    private void checkpoint(RaftLoop loop, Watcher watcher, boolean anew) throws BackendException {
         new CheckpointWait(checkpoints, watcher, () -> closed).run(() -> {
             CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-            loop.betweenApplies(() -> beginCheckpoint(true, outcome));
+            loop.betweenApplies(() -> beginCheckpoint(true, anew, outcome));
             return outcome;
         });
     }
 
     /**
-     * Begins a checkpoint unless a recent one exists. The apply thread. The outcome is false if the caller must try
+     * Begins a checkpoint, unless a recent one exists and will do. The apply thread. The outcome is false if the caller must try
      * again: the log is being replayed, or a snapshot or a checkpoint is being saved.
      */
-    private void beginCheckpoint(boolean required, CompletableFuture<Boolean> outcome) {
+    private void beginCheckpoint(boolean required, boolean anew, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
         boolean busy = writer.saving() || writer.checkpointing();
         PinnedState state = null;
         try {
-            if (!busy && hasYoungCheckpoint()) {
+            if (!busy && !anew && hasYoungCheckpoint()) {
                 outcome.complete(true);
                 return;
             }

@@ -202,6 +202,26 @@ final class SnapshotWriter implements AutoCloseable {
         purgeSoon();
     }
 
+    /** Deletes the segments that end before an index, and the {@code .snap} files before the newest checkpoint. Any thread. */
+    CompletableFuture<Boolean> deleteBefore(long index) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Runnable task = () -> SafeCaller.run(
+                () -> {
+                    long checkpoint = checkpoints.newest();
+                    if (checkpoint < index) {
+                        throw new IOException("a snapshot from the leader has taken the place of the new checkpoint");
+                    }
+                    release.allBefore(index);
+                    dependencies.snapshots().purge(settings.directory().snap(), 1, checkpoint);
+                    done.complete(true);
+                },
+                done::completeExceptionally);
+        if (!worker.execute(task)) {
+            done.completeExceptionally(new IOException("the member is stopping, or its disk is too slow"));
+        }
+        return done;
+    }
+
     void releaseLogSoon() {
         Snapshot newest = latest;
         if (newest != null && !checkpointing) {

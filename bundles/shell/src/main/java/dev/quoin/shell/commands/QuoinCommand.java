@@ -6,6 +6,7 @@ import dev.quoin.rpc.admin.Feature;
 import dev.quoin.rpc.admin.FollowRequest;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
+import dev.quoin.rpc.admin.RewriteRequest;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,13 +75,20 @@ public abstract class QuoinCommand implements Runnable {
     }
 
     @Command(
-            description = "Shows the progress of the running backend switch or defragmentation, or the last result.",
+            description = "Writes all files of the data directory anew through the present providers, while serving.",
+            mixinStandardHelpOptions = true)
+    int rewrite() throws Exception {
+        return target.carryOutOrCancel(stub -> stub.rewrite(RewriteRequest.getDefaultInstance()));
+    }
+
+    @Command(
+            description = "Shows the progress of the running backend switch, defragmentation or rewrite, or the last result.",
             mixinStandardHelpOptions = true)
     int follow() throws Exception {
         return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));
     }
 
-    @Command(description = "Cancels the running backend switch or defragmentation.", mixinStandardHelpOptions = true)
+    @Command(description = "Cancels the running backend switch, defragmentation or rewrite.", mixinStandardHelpOptions = true)
     int cancel() throws Exception {
         target.ask(
                 stub -> stub.cancel(CancelRequest.getDefaultInstance()),

@@ -47,7 +47,7 @@ import picocli.CommandLine.ScopeType;
         footer = {
             "",
             "Begin with 'quoin status' and 'quoin bundles'; see 'quoin COMMAND --help' for details.",
-            "During 'backend switch' and 'defrag', Ctrl-C offers to cancel the operation; a second"
+            "During 'backend switch', 'defrag' and 'rewrite', Ctrl-C offers to cancel the operation; a second"
                     + " Ctrl-C exits and leaves the operation running.",
             "Exit status: 0 success, 1 failure, 2 usage error."
         })
