@@ -13,6 +13,7 @@ import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.bootstrap.ProvidersMissingException;
+import dev.quoin.server.config.ListedEntry;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
@@ -335,6 +336,7 @@ final class MemberSupervisor {
             try {
                 openedIndex = ConsistentIndex.read(opened.state().store());
                 present.opened(opened.state().holdings(openedIndex));
+                ListedEntry.record(startOptions);
                 step("comparing its data with the other members");
                 opened.checkData();
                 dependencies.filters().expectDeclared();

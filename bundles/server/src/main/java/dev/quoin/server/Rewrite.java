@@ -61,7 +61,7 @@ final class Rewrite {
             DataLayout.FORCED,
             DataLayout.FORCE_USED,
             DataLayout.FORKS,
-            DataLayout.LISTED_AS,
+            
             DataLayout.OTHER_HISTORY);
 
     private interface Condition {

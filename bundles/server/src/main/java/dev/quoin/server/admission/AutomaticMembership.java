@@ -83,10 +83,7 @@ public final class AutomaticMembership {
         rounds = new Rounds(member, pipeline, own, actions);
         logged = isActive() ? logged(booted, member.dependencies().rafts()) : List.of();
         own.set(Fact.JUST_RESTORED, options.isListed() && booted.isJustRestored() && logged.size() > 1);
-        String listedUrl = options.listedUrls().get(options.name());
-        if (listedUrl != null) {
-            files.setListedAs(options.name(), listedUrl);
-        }
+        
     }
 
     private static List<ClusterMember> logged(Booted booted, Rafts rafts) throws IOException {

@@ -107,10 +107,7 @@ public final class MembershipFiles {
         setMembers(JOINING, members);
     }
 
-    /** Records the member's entry of {@code --members}. The launcher takes the member's URLs from it once the list lacks its name. */
-    public void setListedAs(String name, String peerUrl) throws IOException {
-        files.set(LISTED_AS, name + "=" + peerUrl + "\n");
-    }
+    
 
     public Departure departure() throws IOException {
         return switch (line(DEPARTURE).split("\n", 2)[0].strip()) {

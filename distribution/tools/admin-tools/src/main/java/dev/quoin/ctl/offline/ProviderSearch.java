@@ -36,7 +36,7 @@ record ProviderSearch(String keyFile) {
     Optional<StorageProviders> find(OfflineMember member) throws IOException {
         Map<String, Map<String, Object>> configurations = new TreeMap<>();
         if (!keyFile.isEmpty()) {
-            configurations.put(ENCRYPTION, Map.of("key-file", keyFile));
+            configurations.put(ENCRYPTION, Map.of("encryption-key-file", keyFile));
         }
         Optional<StorageProviders> found = Optional.empty();
         Path home = LauncherLoader.home().orElse(null);
