@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills a member after each file operation of a command of {@code bin/quoin}. The next start must serve all keys, with the bundles,
@@ -87,6 +89,23 @@ final class KilledCommandsTest {
         trace("backend", "switch", "memory");
         trace("backend", "switch", "xodus");
         startAfterEachKill(() -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "memory"})
+    void aRewriteLosesNothingAndCanBeRepeated(String engine) throws IOException {
+        member.flags("--snapshot-count=5", "--storage-backend=" + engine);
+        KilledMember.write(member.startReady(), 0, 12);
+        member.quoin("bundle", "install", Rotating.withKeys("1").write(directory.resolve("rotating.jar")).toString());
+        List<KillPoints.Point> points = KillPoints.ofProcess(member.pid(), files, () -> member.quoin("rewrite"));
+        member.stop();
+        member.alwaysEmbedded();
+        KilledMember.forEach("rewrite", points, point -> {
+            point.restoreTo(files);
+            KilledMember.assertServes(member.startReady(), 12);
+            assertThat(member.quoin("rewrite")).contains("the files have the keys [1]");
+            member.stop();
+        });
     }
 
     @Test

@@ -255,9 +255,12 @@ final class ProvidersTest {
         assertThat(fails("bundle", "uninstall", NAME)).contains(NAME + " stays installed", "is not found whole");
         assertChain(NAME);
         member.stop();
-
-        Map<Path, Integer> files = files();
         String data = "--data-dir=" + member.data();
+        Output defrag = Etcdutl.run("defrag", data);
+        assertThat(defrag.status()).as(defrag.text()).isZero();
+        Map<Path, Integer> files = files();
+        assertThat(Etcdutl.run("write-back", data).text()).contains("was written through " + NAME);
+        Files.delete(bundles.resolve(NAME + ".jar"));
         for (String[] command : List.of(
                 new String[] {"defrag", data},
                 new String[] {"write-back", data},
@@ -265,11 +268,10 @@ final class ProvidersTest {
                 new String[] {"migrate", data, "--target-version=3.6"},
                 new String[] {"backup", data, "--backup-dir=" + directory.resolve("backup")})) {
             Output output = Etcdutl.run(command);
-            assertThat(output.text()).contains("was written through " + NAME);
+            assertThat(output.text()).contains("waiting for the bundle " + NAME);
             assertThat(output.status()).isNotZero();
         }
 
-        Files.delete(bundles.resolve(NAME + ".jar"));
         member.launch();
         Path requirement = member.data().resolve("member/snap/" + NAME + ".required");
         awaitStatus("waiting for the bundle " + NAME + " (WAL)");

@@ -23,7 +23,7 @@ import javax.tools.ToolProvider;
 final class Wrappers {
     private static final String PACKAGE = Calls.class.getPackageName();
     private static final String IMPORTS = Stream.of(
-                    "auth", "backend", "env", "mvcc", "peer", "raft", "snapshot", "v2store", "wal")
+                    "auth", "backend", "env", "mvcc", "peer", "raft", "snapshot", "storage", "v2store", "wal")
             .collect(Collectors.joining(",dev.quoin.api.", "dev.quoin.api.", ""));
     private static final String COMPONENT = """
             <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="%s" immediate="%b">
