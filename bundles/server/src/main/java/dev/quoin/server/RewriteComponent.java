@@ -30,6 +30,9 @@ public final class RewriteComponent implements DirectoryRewrite {
         LogSegments present = segments;
         if (server == null || !server.ready()) {
             throw new IOException("the member is not serving");
+        } else if (server.integrity().suspect()) {
+            // The old checkpoint and WAL may be all that the store can be rebuilt from.
+            throw new IOException("the member's data may be damaged; rebuild the member first");
         } else if (present == null) {
             throw new IOException("the WAL is not Quoin's, so its files cannot be rewritten");
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.providers.CoreService;
+import dev.quoin.api.providers.StorageProviders;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
@@ -17,6 +18,7 @@ import dev.quoin.env.SystemClock;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.providers.DeclaredProviders.Pending;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.wal.SegmentedLogs;
@@ -43,6 +45,8 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     private List<String> unstarted = List.of();
     private Set<ThirdParty> dropped = Set.of();
     private boolean installed = true;
+    private List<Pending> pending = List.of();
+    private boolean off;
     private DataDirectory directory;
 
     @Override
@@ -68,6 +72,16 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     @Override
     public boolean isDropped(ThirdParty provider) {
         return dropped.contains(provider);
+    }
+
+    @Override
+    public List<Pending> pending() {
+        return pending;
+    }
+
+    @Override
+    public boolean isOff(String bundle) {
+        return off;
     }
 
     @BeforeEach
@@ -96,6 +110,37 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
         assertThat(guard.awaited(directory)).contains(WAL.bundle());
         bootstrap();
         assertThat(guard.awaited(directory)).isEmpty();
+    }
+
+    @Test
+    void aPendingProviderHoldsUpAFirstStartAndOnceItIsTurnedOnEveryStart() throws Exception {
+        pending = List.of(new Pending(WAL.bundle(), CoreService.WAL, "Logs", false, "has failed"));
+        assertThat(guard.awaited(directory)).contains("com.example.wal (WAL)", "Logs has failed");
+        bootstrap();
+        assertThat(guard.awaited(directory)).isEmpty();
+
+        pending = List.of(new Pending(WAL.bundle(), CoreService.WAL, "Logs", true, "has failed"));
+        assertThat(guard.awaited(directory)).contains("Logs has failed");
+    }
+
+    @Test
+    void aProviderThatIsOffIsLeftToItsInspector() throws Exception {
+        present = List.of(WAL);
+        bootstrap();
+        present = List.of();
+        off = true;
+        assertThat(guard.awaited(directory)).isEmpty();
+    }
+
+    @Test
+    void aToolWaitsOnlyForTheProvidersOfTheFiles() throws Exception {
+        ProviderFiles files = new ProviderFiles(directory.snap());
+        present = List.of(new ThirdParty(CoreService.RAFT, "com.example.raft", "1.0.0"), DISK);
+        bootstrap();
+        present = List.of(DISK);
+        assertThat(guard.awaited(files, StorageProviders.SERVICES)).isEmpty();
+        present = List.of();
+        assertThat(guard.awaited(files, StorageProviders.SERVICES)).contains("com.example.wal (disk)");
     }
 
     @Test

@@ -164,7 +164,7 @@ final class NewMemberProvidersTest {
         if (way.equals("--join")) {
             added.flags("--join=" + first.endpoint());
         } else {
-            added.listedIn(first.initialCluster() + "," + added.initialCluster());
+            cluster.list(List.of(first, added));
         }
         added.startReady();
         Await.until("its vote", () -> Cluster.entry(added, first).filter(entry -> !entry.getIsLearner()).isPresent());

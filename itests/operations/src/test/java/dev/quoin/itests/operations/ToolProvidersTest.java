@@ -158,7 +158,7 @@ final class ToolProvidersTest {
                 "--skip-hash-check=" + Files.isDirectory(Path.of(source)),
                 "--data-dir=" + target.data(),
                 "--name=" + target.name(),
-                "--initial-cluster=" + target.initialCluster(),
+                "--initial-cluster=" + target.name() + "=" + target.peerUrl(),
                 "--initial-advertise-peer-urls=" + target.peerUrl());
     }
 
