@@ -15,14 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddedEngines {
     private static final String FRAMEWORK = "dev.quoin.launcher.offline.EngineFramework";
-    
 
     private record Key(Path dataDirectory, String engine) {}
 
     /** An engine stays loaded until the tool exits, because a JVM can load a native library only once. */
     private static final Map<Key, BackendFactory> LOADED = new HashMap<>();
-
-    
 
     private final Path home;
     private final Path dataDirectory;
@@ -34,7 +31,9 @@ final class AddedEngines {
 
     /** Returns null if this program does not run from a distribution. */
     static @Nullable AddedEngines of(Path dataDirectory) {
-        return LauncherLoader.home().map(home -> new AddedEngines(home, dataDirectory.toAbsolutePath())).orElse(null);
+        return LauncherLoader.home()
+                .map(home -> new AddedEngines(home, dataDirectory.toAbsolutePath()))
+                .orElse(null);
     }
 
     /** Returns the engine of that name, or any engine if the name is empty. */
@@ -48,7 +47,8 @@ final class AddedEngines {
             return engine;
         }
         try {
-            engine = (BackendFactory) LauncherLoader.of(home).loadClass(FRAMEWORK)
+            engine = (BackendFactory) LauncherLoader.of(home)
+                    .loadClass(FRAMEWORK)
                     .getMethod("load", Path.class, Path.class, String.class)
                     .invoke(null, home, key.dataDirectory(), key.engine());
         } catch (IOException | ReflectiveOperationException e) {

@@ -51,7 +51,8 @@ public final class SwitchableBackend {
     private final ServiceRegistrar registrar;
 
     @Activate
-    public SwitchableBackend(BundleContext context, @Reference Disk disk, @Reference Stores stores, BackendConfig config) {
+    public SwitchableBackend(
+            BundleContext context, @Reference Disk disk, @Reference Stores stores, BackendConfig config) {
         this.disk = disk;
         EngineRegistry offer = new EngineRegistry(null, isOwn(disk) ? stores : stores::open);
         this.active =

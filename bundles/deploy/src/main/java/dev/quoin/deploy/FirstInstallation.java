@@ -50,7 +50,8 @@ final class FirstInstallation implements DeployedProviders {
     private long nextAttempt = System.nanoTime();
 
     /** @param optional whether the member goes on without the providers after a failure */
-    FirstInstallation(StateStore store, MemberCluster cluster, Installation installation, Trust trust, boolean optional) {
+    FirstInstallation(
+            StateStore store, MemberCluster cluster, Installation installation, Trust trust, boolean optional) {
         this.store = store;
         this.cluster = cluster;
         this.installation = installation;
@@ -141,7 +142,9 @@ final class FirstInstallation implements DeployedProviders {
         cluster.fetchFrom(asked.members(), bundles.inventory().applicable(content), LOG::debug);
         ChangePlanner planner = new ChangePlanner(content, store.get().managed());
         store.save(store.get().beginningWith(content));
-        installation.configurations().write(content, installation.configurations().outdated(content));
+        installation
+                .configurations()
+                .write(content, installation.configurations().outdated(content));
         for (Change change : planner.plan(bundles.inventory(), bundles)) {
             bundles.apply(change, BundleAccess.Swap.NONE, false, LOG::debug);
         }

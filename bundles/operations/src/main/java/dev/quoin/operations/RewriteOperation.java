@@ -50,12 +50,13 @@ record RewriteOperation(BundleContext context, BackendMigrations moves, Supplier
             return true;
         });
         return rest.run((step, bytes, bytesTotal) -> {
-            String text = switch (step) {
-                case SEGMENT -> "beginning a new WAL segment";
-                case CHECKPOINT -> MigrationMessages.doing(MoveProgress.Step.CHECKPOINT);
-                case SMALL_FILES -> "writing the small files";
-                case OLD_FILES -> "deleting the old files";
-            };
+            String text =
+                    switch (step) {
+                        case SEGMENT -> "beginning a new WAL segment";
+                        case CHECKPOINT -> MigrationMessages.doing(MoveProgress.Step.CHECKPOINT);
+                        case SMALL_FILES -> "writing the small files";
+                        case OLD_FILES -> "deleting the old files";
+                    };
             if (bytes > 0 || !text.equals(operation.step().text())) {
                 operation.now(text, new Amount(0, 0, bytes, 0, -1));
             }
@@ -67,7 +68,9 @@ record RewriteOperation(BundleContext context, BackendMigrations moves, Supplier
         StringBuilder text = new StringBuilder("the data directory was rewritten");
         notes.get().forEach(note -> text.append('\n').append(note));
         for (Path path : setAside) {
-            text.append("\nwarning: ").append(path).append(" was set aside earlier, and is as it was; delete it when you no longer need it");
+            text.append("\nwarning: ")
+                    .append(path)
+                    .append(" was set aside earlier, and is as it was; delete it when you no longer need it");
         }
         return text.toString();
     }

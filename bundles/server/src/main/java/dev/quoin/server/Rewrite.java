@@ -61,7 +61,6 @@ final class Rewrite {
             DataLayout.FORCED,
             DataLayout.FORCE_USED,
             DataLayout.FORKS,
-            
             DataLayout.OTHER_HISTORY);
 
     private interface Condition {
@@ -135,8 +134,13 @@ final class Rewrite {
     private void applyEntry() throws IOException {
         enter(Step.SEGMENT);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        AlarmRequest request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-        server.services().pipeline().proposals().propose(InternalRaftRequest.newBuilder().setAlarm(request), outcome::complete);
+        AlarmRequest request = AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.GET)
+                .build();
+        server.services()
+                .pipeline()
+                .proposals()
+                .propose(InternalRaftRequest.newBuilder().setAlarm(request), outcome::complete);
         MemberException failure = await(outcome).failure();
         if (failure != null) {
             throw new IOException("the cluster does not take an entry: " + failure.text(), failure);

@@ -57,7 +57,9 @@ final class StartConditions {
      * @param deployed says which providers of a deployment are still being installed
      * @param step is told which provider the member waits for
      */
-    boolean awaitProviders(DataDirectory directory, Supplier<String> deployed, BooleanSupplier wanted, Consumer<String> step) throws IOException {
+    boolean awaitProviders(
+            DataDirectory directory, Supplier<String> deployed, BooleanSupplier wanted, Consumer<String> step)
+            throws IOException {
         // Which providers wrote the data is known only when the data is in place.
         if (FileChange.finish(directory.root().resolve(DataLayout.MEMBER_JOURNAL))) {
             LOG.warn("finished the work of an interrupted etcdutl in {}", directory.root());

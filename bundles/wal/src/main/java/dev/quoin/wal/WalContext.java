@@ -19,7 +19,14 @@ import java.util.concurrent.Executor;
  * @param retained the log that is open without an owner
  * @param cuts by directory, the requests for a new segment
  */
-record WalContext(Disk disk, Clock clock, SyncMeter meter, Executor executor, long segmentBytes, RetainedLog retained, Map<Path, CompletableFuture<Long>> cuts) {
+record WalContext(
+        Disk disk,
+        Clock clock,
+        SyncMeter meter,
+        Executor executor,
+        long segmentBytes,
+        RetainedLog retained,
+        Map<Path, CompletableFuture<Long>> cuts) {
 
     WalContext(Disk disk, Clock clock, SyncMeter meter, Executor executor, long segmentBytes, RetainedLog retained) {
         this(disk, clock, meter, executor, segmentBytes, retained, new ConcurrentHashMap<>());

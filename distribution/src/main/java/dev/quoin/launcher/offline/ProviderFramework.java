@@ -69,7 +69,11 @@ public final class ProviderFramework {
      * @throws RefusedException with the reasons, if a provider is missing or refuses the directory
      */
     public static StorageProviders load(
-            Path home, Path dataDirectory, Path walDirectory, Disk disk, Map<String, Map<String, Object>> configurations)
+            Path home,
+            Path dataDirectory,
+            Path walDirectory,
+            Disk disk,
+            Map<String, Map<String, Object>> configurations)
             throws IOException, BundleException, InterruptedException {
         Collection<String> problems = new LinkedHashSet<>();
         String reason;
@@ -78,7 +82,8 @@ public final class ProviderFramework {
             try {
                 ProviderFramework search = new ProviderFramework(framework);
                 search.offer(disk);
-                // The member's flag for the keys implies this feature. Without keys it still names those that the files need.
+                // The member's flag for the keys implies this feature. Without keys it still names those that the files
+                // need.
                 framework.install(List.of(ENCRYPTION), configurations);
                 return search.find(dataDirectory, walDirectory);
             } catch (IOException | Refusal e) {
@@ -90,7 +95,8 @@ public final class ProviderFramework {
         } catch (RefusedException refusal) {
             reason = refusal.getMessage();
         }
-        throw new RefusedException(Stream.concat(Stream.of(reason), problems.stream()).collect(Collectors.joining("; ")));
+        throw new RefusedException(
+                Stream.concat(Stream.of(reason), problems.stream()).collect(Collectors.joining("; ")));
     }
 
     /** Of two services of one bundle and ranking, the one that was registered first is used. */
@@ -114,7 +120,8 @@ public final class ProviderFramework {
                 .filter(bundle -> bundle.getState() != Bundle.ACTIVE && declaresProvider(bundle))
                 .findFirst();
         if (failed.isPresent() && !Files.exists(walDirectory)) {
-            throw new RefusedException("the bundle " + failed.get().getSymbolicName() + " provides a core service, and does not start");
+            throw new RefusedException(
+                    "the bundle " + failed.get().getSymbolicName() + " provides a core service, and does not start");
         }
         try {
             return settled().forTool(dataDirectory, walDirectory);

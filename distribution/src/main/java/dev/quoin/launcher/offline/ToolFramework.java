@@ -138,7 +138,8 @@ final class ToolFramework {
     void install(List<String> more, Map<String, Map<String, Object>> given)
             throws IOException, Refusal, BundleException {
         FeatureList known = FeatureList.of(home);
-        List<String> features = new ArrayList<>(FeatureList.chosen(home, System.getenv().getOrDefault("QUOIN_FEATURES", "")));
+        List<String> features =
+                new ArrayList<>(FeatureList.chosen(home, System.getenv().getOrDefault("QUOIN_FEATURES", "")));
         more.stream().filter(name -> known.feature("quoin-" + name) != null).forEach(features::add);
         List<Bundle> runtime = new ArrayList<>();
         for (BundleEntry entry : known.expand(features)) {

@@ -36,7 +36,12 @@ public final class RotatingDisk extends ForwardingDisk {
         if (keys.current() == 0) {
             return file;
         }
-        file.write(ByteBuffer.allocate(HEADER_BYTES).put(MAGIC).put((byte) keys.current()).flip(), 0);
+        file.write(
+                ByteBuffer.allocate(HEADER_BYTES)
+                        .put(MAGIC)
+                        .put((byte) keys.current())
+                        .flip(),
+                0);
         return new Rotated(file, keys.current());
     }
 

@@ -24,10 +24,15 @@ public record StorageProviders(
 
     /** The services of these providers. */
     public static final Set<CoreService> SERVICES = Set.of(
-            CoreService.DISK, CoreService.WAL, CoreService.SNAPSHOT_FILES, CoreService.DATABASE_IMAGES, CoreService.STORES);
+            CoreService.DISK,
+            CoreService.WAL,
+            CoreService.SNAPSHOT_FILES,
+            CoreService.DATABASE_IMAGES,
+            CoreService.STORES);
 
     /** The packages of this record and of the providers' signatures, which a tool shares with the bundles. */
-    public static final List<String> PACKAGES = Stream.of("backend", "env", "providers", "raft", "snapshot", "storage", "wal")
+    public static final List<String> PACKAGES = Stream.of(
+                    "backend", "env", "providers", "raft", "snapshot", "storage", "wal")
             .map(area -> "dev.quoin.api." + area)
             .toList();
 }

@@ -95,6 +95,7 @@ public final class GuardedFactory implements BackendFactory {
     public Backend open(Path directory, @Nullable Disk disk) throws BackendException {
         EngineCalls calls = new EngineCalls(name);
         EngineWrites writes = new EngineWrites(calls, durable ? disk : null, directory);
-        return writes.call(() -> new GuardedBackend(calls, writes, Objects.requireNonNull(stores.open(plugin, directory))));
+        return writes.call(
+                () -> new GuardedBackend(calls, writes, Objects.requireNonNull(stores.open(plugin, directory))));
     }
 }

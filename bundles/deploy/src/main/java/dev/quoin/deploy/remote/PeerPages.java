@@ -72,7 +72,8 @@ public record PeerPages(
                             ClusterProviders.of(
                                     store.get(),
                                     services.currentBundles()
-                                            .orElseThrow(() -> new IOException("the bundle operations is not running"))));
+                                            .orElseThrow(
+                                                    () -> new IOException("the bundle operations is not running"))));
                 case "inspection" -> json(responder, inspector.inspect());
                 case "check" ->
                     json(

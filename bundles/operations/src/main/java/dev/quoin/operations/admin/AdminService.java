@@ -69,7 +69,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void listProviders(ListProvidersRequest request, StreamObserver<ListProvidersResponse> observer) {
-        ListProvidersResponse.Builder response = ListProvidersResponse.newBuilder().addAllNotes(operations.providerNotes());
+        ListProvidersResponse.Builder response =
+                ListProvidersResponse.newBuilder().addAllNotes(operations.providerNotes());
 
         List<String> updated = operations.bundles(false).stream()
                 .filter(BundleState::updated)

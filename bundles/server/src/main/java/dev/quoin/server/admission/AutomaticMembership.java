@@ -83,7 +83,6 @@ public final class AutomaticMembership {
         rounds = new Rounds(member, pipeline, own, actions);
         logged = isActive() ? logged(booted, member.dependencies().rafts()) : List.of();
         own.set(Fact.JUST_RESTORED, options.isListed() && booted.isJustRestored() && logged.size() > 1);
-        
     }
 
     private static List<ClusterMember> logged(Booted booted, Rafts rafts) throws IOException {

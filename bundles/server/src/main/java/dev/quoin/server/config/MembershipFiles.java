@@ -107,8 +107,6 @@ public final class MembershipFiles {
         setMembers(JOINING, members);
     }
 
-    
-
     public Departure departure() throws IOException {
         return switch (line(DEPARTURE).split("\n", 2)[0].strip()) {
             case "" -> Departure.NONE;

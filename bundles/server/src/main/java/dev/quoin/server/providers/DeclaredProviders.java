@@ -30,7 +30,11 @@ record DeclaredProviders(ServiceComponentRuntime runtime) {
                 .flatMap(component -> lacks(component).stream()
                         .flatMap(lacks -> services(component)
                                 .map(service -> new Pending(
-                                        Registrations.name(bundle), service, component.name, isOptional(component), lacks))));
+                                        Registrations.name(bundle),
+                                        service,
+                                        component.name,
+                                        isOptional(component),
+                                        lacks))));
     }
 
     /** Returns whether an active bundle has providers, which are all optional and not configured. */
@@ -43,7 +47,8 @@ record DeclaredProviders(ServiceComponentRuntime runtime) {
         return runtime.getComponentDescriptionDTOs(bundle).stream()
                 .filter(component -> component.factory == null
                         && Registrations.ranking(component.properties.get(Constants.SERVICE_RANKING)) > 0
-                        && services(component).anyMatch(service -> !service.ownBundle().equals(bundle.getSymbolicName())));
+                        && services(component)
+                                .anyMatch(service -> !service.ownBundle().equals(bundle.getSymbolicName())));
     }
 
     private static Stream<CoreService> services(ComponentDescriptionDTO component) {

@@ -32,7 +32,8 @@ public final class DirectoryListing {
         List<Path> files = new ArrayList<>();
         List<Path> stores = new ArrayList<>();
         List<Path> setAside = new ArrayList<>();
-        for (Path parent : new LinkedHashSet<>(List.of(directory.root(), directory.wal(), directory.snap(), directory.backend()))) {
+        for (Path parent : new LinkedHashSet<>(
+                List.of(directory.root(), directory.wal(), directory.snap(), directory.backend()))) {
             boolean isMembers = parent.equals(directory.snap()) || parent.equals(directory.backend());
             for (String name : new TreeSet<>(ProviderFiles.names(parent))) {
                 Path path = parent.resolve(name);

@@ -3,8 +3,8 @@ package dev.quoin.server.providers;
 import dev.quoin.api.storage.DirectoryContents;
 import dev.quoin.api.storage.DirectoryInspector;
 import dev.quoin.api.storage.RefusedException;
-import dev.quoin.os.FailureText;
 import dev.quoin.common.errors.SafeCaller;
+import dev.quoin.os.FailureText;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -64,7 +64,9 @@ record Inspectors(BundleContext context) {
     }
 
     private static String name(ServiceReference<?> reference) {
-        return Optional.ofNullable(reference.getBundle()).map(Registrations::name).orElse("that has just stopped");
+        return Optional.ofNullable(reference.getBundle())
+                .map(Registrations::name)
+                .orElse("that has just stopped");
     }
 
     private Collection<ServiceReference<DirectoryInspector>> references() {

@@ -106,8 +106,9 @@ public final class ProviderGuard {
         boolean isNew = !Files.exists(present.record());
         for (DeclaredProviders.Pending one : framework.pending()) {
             if (wanted.contains(one.service()) && (isNew || one.optional())) {
-                return "waiting for the bundle " + one.bundle() + " (" + one.service().label() + "), whose component "
-                        + one.component() + " " + one.lacks() + "; correct that, or uninstall the bundle";
+                return "waiting for the bundle " + one.bundle() + " ("
+                        + one.service().label() + "), whose component " + one.component() + " " + one.lacks()
+                        + "; correct that, or uninstall the bundle";
             }
         }
         Set<String> required = present.required();

@@ -93,7 +93,9 @@ public final class ProviderRun {
      * provider's and not the store's.
      */
     public void checkRepairAllowed(String damage) throws BootException {
-        if (!rolledBack && changed.stream().anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH, CoreService.STORES)::contains)) {
+        if (!rolledBack
+                && changed.stream()
+                        .anyMatch(Set.of(CoreService.MVCC, CoreService.AUTH, CoreService.STORES)::contains)) {
             throw refusal(damage);
         }
     }

@@ -172,7 +172,8 @@ public final class LogWriter {
             index.cancel(false);
         }
         if (index.isCancelled()) {
-            throw new IOException("the provider of the WAL does not use Quoin's segments, so its files cannot be rewritten");
+            throw new IOException(
+                    "the provider of the WAL does not use Quoin's segments, so its files cannot be rewritten");
         }
         return index.join();
     }

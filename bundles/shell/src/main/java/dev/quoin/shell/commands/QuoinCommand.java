@@ -82,13 +82,16 @@ public abstract class QuoinCommand implements Runnable {
     }
 
     @Command(
-            description = "Shows the progress of the running backend switch, defragmentation or rewrite, or the last result.",
+            description =
+                    "Shows the progress of the running backend switch, defragmentation or rewrite, or the last result.",
             mixinStandardHelpOptions = true)
     int follow() throws Exception {
         return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));
     }
 
-    @Command(description = "Cancels the running backend switch, defragmentation or rewrite.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Cancels the running backend switch, defragmentation or rewrite.",
+            mixinStandardHelpOptions = true)
     int cancel() throws Exception {
         target.ask(
                 stub -> stub.cancel(CancelRequest.getDefaultInstance()),

@@ -88,8 +88,6 @@ final class StatusCommand implements Callable<Integer> {
         return stub.listFilters(ListFiltersRequest.getDefaultInstance()).getFiltersList();
     }
 
-    
-
     private static String json(Report report) {
         JsonObject object = MessageJson.json(report.status()).getAsJsonObject();
         object.add("settings_problems", MessageJson.json(report.problems()));

@@ -96,7 +96,10 @@ final class KilledCommandsTest {
     void aRewriteLosesNothingAndCanBeRepeated(String engine) throws IOException {
         member.flags("--snapshot-count=5", "--storage-backend=" + engine);
         KilledMember.write(member.startReady(), 0, 12);
-        member.quoin("bundle", "install", Rotating.withKeys("1").write(directory.resolve("rotating.jar")).toString());
+        member.quoin(
+                "bundle",
+                "install",
+                Rotating.withKeys("1").write(directory.resolve("rotating.jar")).toString());
         List<KillPoints.Point> points = KillPoints.ofProcess(member.pid(), files, () -> member.quoin("rewrite"));
         member.stop();
         member.alwaysEmbedded();

@@ -77,7 +77,8 @@ final class NewMemberProvidersTest {
     @Tag("long")
     @ValueSource(strings = {"disk.xml,stores.xml,check.xml", "disk.xml", "stores.xml"})
     void aWrongKeyIsNotTakenForDamage(String components) throws IOException {
-        try (Server member = Members.alone(directory.resolve("data"), "--snapshot-count=2").embedded()) {
+        try (Server member =
+                Members.alone(directory.resolve("data"), "--snapshot-count=2").embedded()) {
             Rotating.place(Rotating.withKeys("1").header("Service-Component", components), member.data());
             member.startReady();
             KilledMember.write(member, 0, 5);
@@ -167,7 +168,11 @@ final class NewMemberProvidersTest {
             cluster.list(List.of(first, added));
         }
         added.startReady();
-        Await.until("its vote", () -> Cluster.entry(added, first).filter(entry -> !entry.getIsLearner()).isPresent());
+        Await.until(
+                "its vote",
+                () -> Cluster.entry(added, first)
+                        .filter(entry -> !entry.getIsLearner())
+                        .isPresent());
         return added;
     }
 

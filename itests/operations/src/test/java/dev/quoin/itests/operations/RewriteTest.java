@@ -27,7 +27,8 @@ final class RewriteTest {
     @Tag("long")
     @ValueSource(strings = {"xodus", "mvstore", "memory"})
     void aProviderIsTakenUpChangesItsKeyAndIsLeft(String engine) throws IOException {
-        try (Server member = Members.alone(directory.resolve("data"), "--storage-backend=" + engine, "--snapshot-count=4")
+        try (Server member = Members.alone(
+                        directory.resolve("data"), "--storage-backend=" + engine, "--snapshot-count=4")
                 .embedded()) {
             KilledMember.write(member.startReady(), 0, 10);
             Cluster.put(member, "secret", Rotating.SECRET);
@@ -36,7 +37,11 @@ final class RewriteTest {
 
             member.quoin("bundle", "install", jar("1"));
             assertThat(member.quoin("rewrite"))
-                    .contains("writing a checkpoint", "was rewritten", "the files have the keys [1]", aside + " was set aside");
+                    .contains(
+                            "writing a checkpoint",
+                            "was rewritten",
+                            "the files have the keys [1]",
+                            aside + " was set aside");
             assertThat(Rotating.inClear(member.data())).isEmpty();
 
             member.quoin("bundle", "update", Rotating.NAME, jar("21"));
@@ -56,7 +61,8 @@ final class RewriteTest {
     @Tag("long")
     void aClusterIsRewrittenUnderWritesWithoutASnapshotTransfer() throws IOException {
         try (Cluster cluster = Members.startThree(
-                        directory, member -> member.embedded().flags("--heartbeat-interval=100", "--election-timeout=2000"));
+                        directory,
+                        member -> member.embedded().flags("--heartbeat-interval=100", "--election-timeout=2000"));
                 Load load = new Load(cluster.members().toArray(Server[]::new))) {
             Cluster.put(cluster.member(0), "secret", Rotating.SECRET);
             for (Server member : cluster.members()) {
@@ -70,7 +76,8 @@ final class RewriteTest {
             for (int i = 0; i < 3; i++) {
                 cluster.member(i).restart();
                 assertThat(load.stored(i)).containsAllEntriesOf(acknowledged);
-                assertThat(cluster.member(i).log()).doesNotContain("cannot read entries from the WAL", "sending database snapshot");
+                assertThat(cluster.member(i).log())
+                        .doesNotContain("cannot read entries from the WAL", "sending database snapshot");
             }
         }
     }
@@ -78,7 +85,8 @@ final class RewriteTest {
     @Test
     @Tag("long")
     void withoutAQuorumNoOldSegmentIsDeleted() throws IOException {
-        try (Cluster cluster = Cluster.of(directory, List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded).start()) {
+        try (Cluster cluster = Cluster.of(directory, List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded)
+                .start()) {
             Server member = cluster.member(0);
             member.awaitReady();
             KilledMember.write(member, 0, 3);
@@ -86,7 +94,8 @@ final class RewriteTest {
             Output output = member.tryQuoin("rewrite");
             assertThat(output.text()).contains("the cluster does not take an entry", "run quoin rewrite again");
             assertThat(output.status()).isNotZero();
-            assertThat(member.data().resolve("member/wal/0000000000000000-0000000000000000.wal")).exists();
+            assertThat(member.data().resolve("member/wal/0000000000000000-0000000000000000.wal"))
+                    .exists();
 
             cluster.member(1).startReady();
             KilledMember.assertServes(member, 3);

@@ -46,15 +46,19 @@ final class Rotating {
 
     private static TestJar pack(String policy, String defaults) throws IOException {
         return TestJar.bundle(NAME, "1.0.0")
-                .header("Import-Package", "dev.quoin.api.backend,dev.quoin.api.env,dev.quoin.api.forwarding,dev.quoin.api.storage")
+                .header(
+                        "Import-Package",
+                        "dev.quoin.api.backend,dev.quoin.api.env,dev.quoin.api.forwarding,dev.quoin.api.storage")
                 .header("Service-Component", "disk.xml,stores.xml,check.xml")
                 .classes(RotatingDisk.class.getNestMembers())
-.classes(RotatingStores.class.getNestMembers())
-.classes(KeyCheck.class, RotatingKeys.class)
+                .classes(RotatingStores.class.getNestMembers())
+                .classes(KeyCheck.class, RotatingKeys.class)
                 .text("defaults", defaults)
                 .text("disk.xml", COMPONENT.formatted("RotatingDisk", policy, "env.Disk", "env.Disk"))
                 .text("stores.xml", COMPONENT.formatted("RotatingStores", policy, "storage.Stores", "storage.Stores"))
-                .text("check.xml", COMPONENT.formatted("KeyCheck", "optional", "storage.DirectoryInspector", "env.Disk"));
+                .text(
+                        "check.xml",
+                        COMPONENT.formatted("KeyCheck", "optional", "storage.DirectoryInspector", "env.Disk"));
     }
 
     /** Puts the bundle where the next start of a member finds it. */
@@ -65,7 +69,8 @@ final class Rotating {
     /** Returns the names of the files below a directory that hold {@link #SECRET}. */
     static String inClear(Path directory) throws IOException {
         assertThat(directory).isNotEmptyDirectory();
-        return Program.run(new ProcessBuilder("grep", "-rlas", SECRET, directory.toString()), "").text();
+        return Program.run(new ProcessBuilder("grep", "-rlas", SECRET, directory.toString()), "")
+                .text();
     }
 
     /** Returns a hash of each of a member's files. */

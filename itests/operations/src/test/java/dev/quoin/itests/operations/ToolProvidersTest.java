@@ -80,15 +80,21 @@ final class ToolProvidersTest {
             }
             assertThat(Rotating.inClear(copy.data())).isEmpty();
             copy.launch();
-            Await.until("its wait", () -> copy.tryQuoin("status").text().contains("waiting for the bundle " + Rotating.NAME));
-            copy.quoin("bundle", "install", Rotating.withKeys("1").write(directory.resolve("own.jar")).toString());
+            Await.until(
+                    "its wait",
+                    () -> copy.tryQuoin("status").text().contains("waiting for the bundle " + Rotating.NAME));
+            copy.quoin(
+                    "bundle",
+                    "install",
+                    Rotating.withKeys("1").write(directory.resolve("own.jar")).toString());
             KilledMember.assertServes(copy, 10);
         }
     }
 
     @Test
     void aMemberIsRebuiltThroughItsProviders() throws IOException {
-        try (Cluster cluster = Cluster.of(directory.resolve("pair"), List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded)) {
+        try (Cluster cluster = Cluster.of(
+                directory.resolve("pair"), List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded)) {
             Server own = cluster.member(1);
             Rotating.place(Rotating.withKeys("1"), own.data());
             cluster.start();
@@ -105,7 +111,8 @@ final class ToolProvidersTest {
     void writeBackNeedsADirectoryInEtcdsFormats() throws IOException {
         member.stop();
         String hashes = Rotating.hashes(member.data());
-        assertThat(Etcdutl.run("write-back", "--data-dir=" + data).text()).contains("etcd cannot read", "quoin rewrite");
+        assertThat(Etcdutl.run("write-back", "--data-dir=" + data).text())
+                .contains("etcd cannot read", "quoin rewrite");
         assertThat(Rotating.hashes(member.data())).isEqualTo(hashes);
 
         Rotating.place(Rotating.withKeys("01"), member.data());
@@ -136,7 +143,10 @@ final class ToolProvidersTest {
                 new String[] {"snapshot", "restore", data, "--skip-hash-check", "--data-dir=" + copy},
                 new String[] {"backup", "--data-dir=" + data, "--backup-dir=" + copy})) {
             Output output = Etcdutl.run(command);
-            assertThat(output.text()).as(command[0]).contains(refusal, "nothing was changed").doesNotContain("damaged");
+            assertThat(output.text())
+                    .as(command[0])
+                    .contains(refusal, "nothing was changed")
+                    .doesNotContain("damaged");
             assertThat(output.status()).isNotZero();
         }
         assertThat(Rotating.hashes(member.data())).isEqualTo(hashes);

@@ -46,14 +46,16 @@ final class Databases {
     }
 
     /** Returns the providers that read a path: the member's for one of its own files, and Quoin's for a user's snapshot. */
-    static OfflineMember readerOf(Path path, @Nullable Path walDirectory, ProviderOptions providers) throws IOException {
+    static OfflineMember readerOf(Path path, @Nullable Path walDirectory, ProviderOptions providers)
+            throws IOException {
         Optional<Path> data = dataDirectoryOf(path);
         if (data.isPresent()) {
             return providers.member(data.get(), walDirectory);
         }
         Path parent = path.toAbsolutePath().resolve("..").normalize();
         // A path that is no directory has no store, so only the providers are taken.
-        return parent.endsWith(Path.of(DataLayout.MEMBER, DataLayout.SNAP)) && !path.toString().endsWith(".imported")
+        return parent.endsWith(Path.of(DataLayout.MEMBER, DataLayout.SNAP))
+                        && !path.toString().endsWith(".imported")
                 ? providers.member(parent.resolve("../..").normalize(), null).copyAt(path, null)
                 : OfflineMember.at(path, null);
     }
@@ -62,7 +64,8 @@ final class Databases {
      * Opens a bbolt file, or a data directory with the writes in its WAL, for a command that only reports. Without a readable WAL it
      * reports on the store alone, and says so. The result has a database.
      */
-    static StoredState open(Path path, ProviderOptions providers, Consumer<String> warnings) throws IOException, CommandException {
+    static StoredState open(Path path, ProviderOptions providers, Consumer<String> warnings)
+            throws IOException, CommandException {
         OfflineMember member = readerOf(path, null, providers);
         if (!Files.isDirectory(path) && !isQuoin(member)) {
             return openWithoutLog(path, member);

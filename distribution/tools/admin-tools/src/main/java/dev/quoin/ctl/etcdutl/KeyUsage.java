@@ -43,7 +43,8 @@ public final class KeyUsage {
      *
      * @param depth how many path segments after {@code prefix} make a row
      */
-    public static List<Row> of(Path source, ProviderOptions providers, String prefix, int depth, Consumer<String> warnings)
+    public static List<Row> of(
+            Path source, ProviderOptions providers, String prefix, int depth, Consumer<String> warnings)
             throws IOException, CommandException {
         ByteString wanted = ByteString.copyFromUtf8(prefix);
         Map<ByteString, Integer> liveBytes = new HashMap<>();

@@ -169,7 +169,8 @@ final class RestoreCommand extends OfflineCommand {
     }
 
     /** A member's store is restored with the writes that are only in its WAL. */
-    private StoredState open(Path file, OfflineMember source, OfflineMember target) throws IOException, CommandException {
+    private StoredState open(Path file, OfflineMember source, OfflineMember target)
+            throws IOException, CommandException {
         Path wal = optional(sourceWalDirectory);
         boolean isMember = Databases.dataDirectoryOf(file).isPresent();
         if (wal != null && (!isMember || !Files.isDirectory(wal))) {

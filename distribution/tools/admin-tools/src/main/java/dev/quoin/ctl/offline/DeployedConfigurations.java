@@ -31,7 +31,8 @@ final class DeployedConfigurations {
         try {
             state = Files.exists(file) ? new Gson().fromJson(Files.readString(file), State.class) : null;
         } catch (JsonParseException e) {
-            throw new IOException(file + " is damaged; delete it, and the member takes the deployment from the cluster", e);
+            throw new IOException(
+                    file + " is damaged; delete it, and the member takes the deployment from the cluster", e);
         }
         Content running = state == null ? null : state.running();
         Map<String, Map<String, Object>> all = new TreeMap<>();

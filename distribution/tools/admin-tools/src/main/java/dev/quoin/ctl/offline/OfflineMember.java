@@ -69,7 +69,8 @@ public final class OfflineMember {
         this(disk, null, dataDirectory, walDirectory);
     }
 
-    private OfflineMember(Disk local, @Nullable StorageProviders providers, Path dataDirectory, @Nullable Path walDirectory) {
+    private OfflineMember(
+            Disk local, @Nullable StorageProviders providers, Path dataDirectory, @Nullable Path walDirectory) {
         this.local = local;
         this.providers = providers;
         this.disk = providers == null ? local : providers.disk();
@@ -124,7 +125,10 @@ public final class OfflineMember {
         for (Path file : files().filesInUse()) {
             if (!Arrays.equals(head(disk, file), head(local, file))) {
                 throw new CommandException("etcd cannot read " + file + ", which was written through "
-                        + providers.thirdParties().stream().map(Provider::bundle).distinct().collect(Collectors.joining(", "))
+                        + providers.thirdParties().stream()
+                                .map(Provider::bundle)
+                                .distinct()
+                                .collect(Collectors.joining(", "))
                         + "; nothing was changed. Turn that provider off and run 'quoin rewrite' first, or use"
                         + " 'etcdctl snapshot save' and etcd's own restore");
             }

@@ -63,7 +63,8 @@ record ProviderSearch(String keyFile) {
             return true;
         }
         Path data = member.dataDirectory();
-        for (Path jars : List.of(home.resolve("system").resolve("own"), data.resolve("quoin.bundles"), data.resolve("quoin.updates"))) {
+        for (Path jars : List.of(
+                home.resolve("system").resolve("own"), data.resolve("quoin.bundles"), data.resolve("quoin.updates"))) {
             if (Files.isDirectory(jars)) {
                 try (Stream<Path> files = Files.walk(jars, FileVisitOption.FOLLOW_LINKS)) {
                     if (files.filter(file -> file.toString().endsWith(".jar")).anyMatch(ProviderSearch::mayProvide)) {
@@ -85,8 +86,8 @@ record ProviderSearch(String keyFile) {
         }
     }
 
-    private static StorageProviders load(Path home, OfflineMember member, Map<String, Map<String, Object>> configurations)
-            throws IOException {
+    private static StorageProviders load(
+            Path home, OfflineMember member, Map<String, Map<String, Object>> configurations) throws IOException {
         try {
             return (StorageProviders) LauncherLoader.of(home)
                     .loadClass(FRAMEWORK)
@@ -100,7 +101,9 @@ record ProviderSearch(String keyFile) {
                             configurations);
         } catch (ReflectiveOperationException e) {
             Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
-            throw cause instanceof IOException failure ? failure : new IOException("cannot load the providers: " + cause, e);
+            throw cause instanceof IOException failure
+                    ? failure
+                    : new IOException("cannot load the providers: " + cause, e);
         }
     }
 }

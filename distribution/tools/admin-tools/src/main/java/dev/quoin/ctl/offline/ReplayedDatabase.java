@@ -38,8 +38,8 @@ public final class ReplayedDatabase implements BackendSnapshot {
             throws IOException {
         Closeable resources = () -> member.disk().delete(directory);
         try {
-            StateStore store =
-                    OfflineBackend.temporary(member.disk(), member.stores(), directory).open(directory);
+            StateStore store = OfflineBackend.temporary(member.disk(), member.stores(), directory)
+                    .open(directory);
             resources = inOrder(store::close, resources);
             Replay replay = Replay.of(
                     base,
