@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Rotates the values of every engine. The name of an empty file in a store's directory has its key. */
+/** Rotates the values of every engine. The engine gets a subdirectory, whose name has the key. */
 public final class RotatingStores implements Stores {
 
     private final RotatingKeys keys;
@@ -33,13 +33,13 @@ public final class RotatingStores implements Stores {
         int key;
         try {
             if (engine.durable() && keys.current() != 0 && directory.toFile().list().length == 0) {
-                Files.createFile(directory.resolve("key" + keys.current()));
+                Files.createDirectory(directory.resolve("key" + keys.current()));
             }
             key = keys.require(keyOf(directory), directory);
         } catch (IOException e) {
             throw new BackendException(e.getMessage(), e);
         }
-        return new Store(next.open(engine, directory), key);
+        return new Store(next.open(engine, key == 0 ? directory : directory.resolve("key" + key)), key);
     }
 
     static int keyOf(Path store) {

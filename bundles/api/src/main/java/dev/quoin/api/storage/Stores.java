@@ -17,8 +17,9 @@ public interface Stores {
     /**
      * Opens a store as {@link BackendFactory#open} does. A wrapper calls the next provider, and wraps the result.
      *
-     * <p>A new store's directory is empty, or missing if the engine is not durable. A wrapper may keep a file of its own there, and must
-     * also open the stores that were written before it came.
+     * <p>A new store's directory is empty, or missing if the engine is not durable. A wrapper that keeps a file of its own there gives
+     * the engine a subdirectory, because an engine may refuse a directory with other files. It must also open the stores that were
+     * written before it came.
      *
      * @throws BackendException with a {@link RefusedException} as its cause, if the store is intact but this provider cannot read it
      */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -234,8 +235,12 @@ public final class StoreDirectory {
                 // Not opened: closing a lock file would release this process's lock on it.
                 if (Files.exists(file) && !Files.isReadable(file)) {
                     throw new AccessDeniedException(file.toString(), null, "permission denied");
+                } else if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                    checkReadable(file);
                 }
             }
+        } catch (BackendException e) {
+            throw e;
         } catch (IOException e) {
             throw failed("read", store, e);
         }
@@ -278,6 +283,12 @@ public final class StoreDirectory {
         engine.backend.sync();
         try {
             if (disk.exists(path(engine.directory))) {
+                // A wrapper of the stores may have given the engine a subdirectory.
+                for (String name : disk.list(path(engine.directory))) {
+                    if (Files.isDirectory(path(engine.directory).resolve(name))) {
+                        disk.syncDirectory(path(engine.directory).resolve(name));
+                    }
+                }
                 disk.syncDirectory(path(engine.directory));
             }
         } catch (IOException e) {

@@ -134,8 +134,12 @@ final class NewMemberProvidersTest {
     @ValueSource(strings = {"--initial-cluster", "--join", "--members"})
     void aNewMemberWritesThroughTheDeployedProviders(String way) throws IOException {
         Deployer deployer = new Deployer(directory.resolve("operator"));
-        try (Cluster cluster = one(deployer::trustedBy)) {
+        Consumer<Server> setUp = member -> deployer.trustedBy(member.embedded());
+        try (Cluster cluster = way.equals("--members")
+                ? Cluster.listed(directory, List.of(Server.Kind.QUOIN), setUp).start()
+                : one(setUp)) {
             Server first = cluster.member(0);
+            first.awaitReady();
             deployer.use("--endpoints=" + first.endpoint());
             Path jar = Rotating.configured(true).write(directory.resolve("rotating.jar"));
             String file = "{bundles: ['%s'], configurations: {%s: {keys: '1'}}, trial: 0s}";
@@ -163,9 +167,17 @@ final class NewMemberProvidersTest {
         }
         Server added = cluster.newMember(Server.Kind.QUOIN);
         if (way.equals("--join")) {
-            added.flags("--join=" + first.endpoint());
+            added.commandLine(List.of(
+                    "--name=" + added.name(),
+                    "--data-dir=" + added.data(),
+                    "--listen-client-urls=" + added.endpoint(),
+                    "--advertise-client-urls=" + added.endpoint(),
+                    "--listen-peer-urls=" + added.peerUrl(),
+                    "--initial-advertise-peer-urls=" + added.peerUrl(),
+                    "--join=" + first.endpoint()));
         } else {
             cluster.list(List.of(first, added));
+            first.restart();
         }
         added.startReady();
         Await.until(
