@@ -4,6 +4,7 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Backends;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.forwarding.ForwardingStores;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.providers.CoreService;
@@ -54,7 +55,7 @@ public final class SwitchableBackend {
     public SwitchableBackend(
             BundleContext context, @Reference Disk disk, @Reference Stores stores, BackendConfig config) {
         this.disk = disk;
-        EngineRegistry offer = new EngineRegistry(null, isOwn(disk) ? stores : stores::open);
+        EngineRegistry offer = new EngineRegistry(null, isOwn(disk) ? stores : withoutFiles(stores));
         this.active =
                 new ActiveStore(disk, offer, new StoreMeters(relay), batching(config), config.storage$_$backend());
         active.copyRate(config.backend$_$copy$_$rate());
@@ -66,8 +67,22 @@ public final class SwitchableBackend {
 
     /**
      * The files of another member's store are received through the disk, and then read by the engine past it. So with a third party's
-     * disk they are not asked for: a mere {@link Stores#open} does not keep the file format.
+     * disk they are not asked for.
      */
+    private static Stores withoutFiles(Stores stores) {
+        return new ForwardingStores() {
+            @Override
+            protected Stores delegate() {
+                return stores;
+            }
+
+            @Override
+            public boolean keepsFileFormat() {
+                return false;
+            }
+        };
+    }
+
     private static boolean isOwn(Disk disk) {
         Bundle bundle = FrameworkUtil.getBundle(disk.getClass());
         return bundle != null && CoreService.DISK.ownBundle().equals(bundle.getSymbolicName());

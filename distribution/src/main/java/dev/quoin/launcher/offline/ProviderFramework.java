@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Dictionary;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +162,7 @@ public final class ProviderFramework {
     }
 
     private static boolean isPlugin(Bundle bundle) {
-        Dictionary<String, String> headers = bundle.getHeaders("");
+        Map<String, String> headers = FrameworkUtil.asMap(bundle.getHeaders(""));
         return ToolFramework.isThirdParty(bundle)
                 && (headers.get(Constants.BUNDLE_ACTIVATOR) != null || headers.get("Service-Component") != null);
     }

@@ -44,7 +44,7 @@ public final class KeyCheck implements DirectoryInspector {
                     needed.put(RotatingDisk.keyOf(file), path);
                 }
             } catch (NoSuchFileException deleted) {
-                continue;
+                // The running member has purged it.
             }
         }
         return needed;
