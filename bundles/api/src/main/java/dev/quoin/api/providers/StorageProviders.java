@@ -7,7 +7,6 @@ import dev.quoin.api.storage.Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The providers that decide what is in a member's files, for an offline tool.
@@ -30,9 +29,14 @@ public record StorageProviders(
             CoreService.DATABASE_IMAGES,
             CoreService.STORES);
 
-    /** The packages of this record and of the providers' signatures, which a tool shares with the bundles. */
-    public static final List<String> PACKAGES = Stream.of(
-                    "backend", "env", "providers", "raft", "snapshot", "storage", "wal")
-            .map(area -> "dev.quoin.api." + area)
-            .toList();
+    /** The packages of this record and of all signatures in those, which a tool shares with the bundles. */
+    public static final List<String> PACKAGES = List.of(
+            "dev.quoin.api.backend",
+            "dev.quoin.api.env",
+            "dev.quoin.api.providers",
+            "dev.quoin.api.raft",
+            "dev.quoin.api.snapshot",
+            "dev.quoin.api.storage",
+            "dev.quoin.api.wal",
+            "dev.quoin.rpc.wire");
 }
