@@ -150,8 +150,9 @@ public final class ProviderFramework {
     }
 
     private static boolean mayProvide(Bundle bundle) {
+        Map<String, String> headers = FrameworkUtil.asMap(bundle.getHeaders(""));
         return declaresProvider(bundle)
-                || (ToolFramework.isThirdParty(bundle) && CoreService.mayBeProvidedBy(bundle.getHeaders("")::get));
+                || (ToolFramework.isThirdParty(bundle) && CoreService.mayBeProvidedBy(headers::get));
     }
 
     private static boolean declaresProvider(Bundle bundle) {
