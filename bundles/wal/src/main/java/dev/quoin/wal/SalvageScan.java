@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * stored one, the waiting record is lost and the scan picks up. If neither, both cannot be vouched for, and the next decides.
  * Where the length of a record outside and inside disagree, where a segment's head is damaged or its end is not what the next one continues, the number of
  * lost records is unknown, and the scan refuses.
+ *
+ * <p>A disk that authenticates its content loses a whole write to one flipped bit, and gives bytes of 0xff for it. The scan skips such a
+ * write if it is a whole short save, and if an entry after it tells how far the log reached.
  */
 final class SalvageScan {
 
@@ -50,6 +53,9 @@ final class SalvageScan {
 
     private static final long UNKNOWN = -1;
     private static final int BLOCK_BYTES = 1 << 16;
+    private static final long UNREADABLE_WORD = -1;
+    private static final int UNREADABLE_BYTES_MAX = 8 << 10;
+    private static final int RECORD_BYTES_MIN = 2 * Frame.WORD_BYTES;
 
     /**
      * A record whose own checksum does not vouch for it.
@@ -68,6 +74,9 @@ final class SalvageScan {
     private long running = UNKNOWN;
     private @Nullable Waiting waiting;
 
+    /** Whether no entry has followed an unreadable save yet. */
+    private boolean endUnknown;
+
     SalvageScan(Path directory, Visitor visitor) {
         this.directory = directory;
         this.path = directory;
@@ -83,6 +92,9 @@ final class SalvageScan {
         if (waiting != null) {
             throw refused("no valid record follows the damaged one");
         }
+        if (endUnknown) {
+            throw refused("no entry follows the unreadable records");
+        }
         return (int) running;
     }
 
@@ -93,6 +105,10 @@ final class SalvageScan {
             long word = read(file, offset, Frame.WORD_BYTES).getLong(0);
             if (word == 0) {
                 break;
+            }
+            if (word == UNREADABLE_WORD && offset > 0 && waiting == null) {
+                skipUnreadable(file, size);
+                continue;
             }
             long length = Frame.length(word);
             long frame = Frame.WORD_BYTES + length + Frame.padding(length);
@@ -105,6 +121,27 @@ final class SalvageScan {
         if (newest) {
             checkZero(file, size);
         }
+    }
+
+    /**
+     * A long save is written in pieces that end at the borders of sectors, and a medium loses whole sectors. What follows such a border
+     * may be a value that only looks like records.
+     */
+    private void skipUnreadable(DiskFile file, long size) throws IOException {
+        ByteBuffer words = read(file, offset, (int) Math.min(UNREADABLE_BYTES_MAX, size - offset));
+        int bytes = 0;
+        while (bytes + Frame.WORD_BYTES <= words.limit() && words.getLong(bytes) == UNREADABLE_WORD) {
+            bytes += Frame.WORD_BYTES;
+        }
+        if (bytes == UNREADABLE_BYTES_MAX || (offset + bytes) % Frame.SECTOR_BYTES == 0) {
+            throw refused("its length is damaged");
+        }
+        for (int lost = 0; lost < bytes; lost += RECORD_BYTES_MIN) {
+            visitor.lost();
+        }
+        offset += bytes;
+        running = UNKNOWN;
+        endUnknown = true;
     }
 
     private void record(byte[] bytes) throws WalException {
@@ -150,7 +187,8 @@ final class SalvageScan {
 
     private void take(int type, byte[] data, long stored) {
         if (waiting == null) {
-            long value = after(running, data);
+            // The disk that has found the save before this record unreadable vouches for the record.
+            long value = running == UNKNOWN ? stored : after(running, data);
             if (value == stored) {
                 running = stored;
                 visit(type, data);
@@ -186,6 +224,7 @@ final class SalvageScan {
     private void visit(int type, byte[] data) {
         try {
             visitor.record(type, data, 0, data.length);
+            endUnknown = endUnknown && type != RecordType.ENTRY;
         } catch (Contradiction | MalformedMessageException e) {
             visitor.lost();
         }
