@@ -72,6 +72,7 @@
     <module>bundles/archive</module>
     <module>bundles/limits</module>
     <module>bundles/oidc</module>
+    <module>bundles/encryption</module>
     <module>bundles/client.transport/grpc-default</module>
     <module>bundles/client.transport</module>
     <module>bundles/client</module>

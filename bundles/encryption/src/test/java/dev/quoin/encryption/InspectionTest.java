@@ -1,0 +1,106 @@
+package dev.quoin.encryption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.encryption.EncryptionKeys;
+import dev.quoin.api.storage.DirectoryContents;
+import dev.quoin.api.storage.RefusedException;
+import dev.quoin.backend.mvstore.MvStoreFactory;
+import dev.quoin.env.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InspectionTest {
+
+    @TempDir
+    private Path root;
+
+    private static Encryption with(EncryptionKeys keys) {
+        return new Encryption(new LocalDisk(), BackendFactory::open, keys);
+    }
+
+    private DirectoryContents contents() {
+        return new DirectoryContents(
+                List.of(root.resolve("state"), root.resolve("deleted")), List.of(root.resolve("store")), List.of());
+    }
+
+    private void renewFile(Encryption encryption) throws IOException {
+        encryption.rename(Contents.write(encryption, root.resolve("new"), "content"), root.resolve("state"));
+    }
+
+    private void renewStore(Encryption encryption) throws IOException {
+        encryption.delete(root.resolve("store"));
+        encryption.open(new MvStoreFactory(), root.resolve("store")).close();
+    }
+
+    private String status(Encryption encryption) throws IOException {
+        encryption.check(contents());
+        return String.join("\n", encryption.status(contents()));
+    }
+
+    @Test
+    void theStatusSaysWhenNoFileNeedsAnOldKey() throws IOException {
+        renewFile(with(FixedKeys.OFF));
+        renewStore(with(FixedKeys.FIRST));
+        Encryption both = with(FixedKeys.BOTH);
+        assertThat(status(both))
+                .isEqualTo("encryption: new files use the key k2, but some files are still in clear text, and some"
+                        + " files still need the key k1; run quoin rewrite");
+        renewFile(both);
+        assertThat(status(both)).contains("but some files still need the key k1");
+        renewStore(both);
+        assertThat(status(both)).isEqualTo("encryption: all files use the key k2, and none needs another key");
+
+        Encryption off = with(FixedKeys.OFF);
+        renewStore(off);
+        assertThat(status(off)).contains("it is off for new files, but some files still need the key k2");
+        renewFile(off);
+        assertThat(status(off)).isEqualTo("encryption: it is off, and no file needs a key");
+        renewFile(both);
+        assertThat(status(with(FixedKeys.BOTH))).contains("some files are still in clear text");
+    }
+
+    @Test
+    void theStatusNamesTheCopiesThatNoRewriteReaches() throws IOException {
+        DirectoryContents kept = new DirectoryContents(List.of(), List.of(), List.of(root.resolve("db.imported")));
+        assertThat(with(FixedKeys.FIRST).status(kept)).last().asString().contains("clear text", "db.imported");
+    }
+
+    @Test
+    void refusesADirectoryInWhichOneFileOrStoreLacksItsKey() throws IOException {
+        renewFile(with(FixedKeys.FIRST));
+        renewStore(with(FixedKeys.SECOND));
+
+        assertRefused(FixedKeys.SECOND, "state needs the encryption key k1, which is missing");
+        assertRefused(FixedKeys.FIRST, "store needs the encryption key k2, which is missing");
+        assertRefused(new FixedKeys(Optional.empty(), Map.of("k1", 3, "k2", 2)), "k1, but the given key");
+        assertRefused(new FixedKeys(Optional.of("k3"), FixedKeys.BOTH.fillers()), "current encryption key k3");
+        assertRefused(
+                new KeyFile(Map.of(KeyFile.SETTING, root.resolve("none"))),
+                "it does not exist. The data directory needs the keys k1, k2");
+    }
+
+    private void assertRefused(EncryptionKeys keys, String message) {
+        assertThatThrownBy(() -> with(keys).check(contents()))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void aDamagedHeaderIsLeftToTheRepair() throws IOException {
+        renewFile(with(FixedKeys.FIRST));
+        byte[] bytes = Files.readAllBytes(root.resolve("state"));
+        bytes[30] ^= 1;
+        Files.write(root.resolve("state"), bytes);
+
+        assertThat(status(with(FixedKeys.FIRST))).contains("none needs another key");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.quoin.encryption;
+
+import org.jspecify.annotations.NullMarked;
