@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * <p>The event loops write and read the file themselves. It is never synced, so that usually only copies to and from the page cache,
  * and a queue for another thread would need the memory that is lacking. Thread-safe.
  *
+ * <p>A request may hold secrets, and the file is written past the providers of the disk. So each request is encrypted with a key
+ * that only its extent knows.
+ *
  * <p>The spool is used for 30 s after such a stall, and whenever gRPC calls leave little memory even for waiting. The
  * file is deleted as soon as it is empty, and {@code quoin_listener_spooled_bytes_total} counts its bytes. It takes at
  * most 500 MiB, and at most a third of the free space above 256 MiB. On a tmpfs it takes at most the size of the memory
@@ -169,6 +172,7 @@ public final class Spool {
         private final int firstBlock;
         private final int blockCount;
         private final int length;
+        private final OneTimeCipher cipher = new OneTimeCipher();
         private int written;
         private int read;
 
@@ -184,7 +188,11 @@ public final class Spool {
             int count = Math.min(data.readableBytes(), length - written);
             try {
                 for (int end = written + count; written < end; ) {
-                    written += data.readBytes(channel, position(written), end - written);
+                    byte[] piece = new byte[Math.min(READ_BYTES, end - written)];
+                    data.readBytes(piece);
+                    for (ByteBuffer buffer = ByteBuffer.wrap(cipher.encrypt(piece)); buffer.hasRemaining(); ) {
+                        written += channel.write(buffer, position(written));
+                    }
                 }
             } catch (IOException e) {
                 throw counted(e);
@@ -210,7 +218,7 @@ public final class Spool {
                 throw counted(e);
             }
             read += bytes.length;
-            return bytes;
+            return cipher.decrypt(bytes);
         }
 
         private long position(int offset) {

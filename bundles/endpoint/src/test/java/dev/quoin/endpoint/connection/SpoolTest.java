@@ -1,13 +1,20 @@
 package dev.quoin.endpoint.connection;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.memory.MemoryBudget;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SpoolTest {
@@ -29,5 +36,42 @@ final class SpoolTest {
         second.close();
         third.close();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    /** The file has no name while it is open, but its blocks are on the disk. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theFileHoldsNoClearText(@TempDir Path directory) throws IOException {
+        Spool spool = new Spool(directory, 1 << 20, new MemoryBudget(1 << 20), ListenerMeters.NONE);
+        String request = "secret!".repeat(20_000);
+        Spool.Extent extent = requireNonNull(spool.reserve(request.length()));
+        ByteBuf data = Unpooled.copiedBuffer(request, ISO_8859_1);
+        extent.write(data.readSlice(5));
+        StringBuilder read = new StringBuilder(new String(extent.read(), ISO_8859_1));
+        extent.write(data);
+
+        assertThat(Files.readString(openFileIn(directory), ISO_8859_1))
+                .hasSameSizeAs(request)
+                .doesNotContain("secret!");
+        while (!extent.isEmpty()) {
+            read.append(new String(extent.read(), ISO_8859_1));
+        }
+        assertThat(read).hasToString(request);
+        extent.close();
+    }
+
+    private static Path openFileIn(Path directory) throws IOException {
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    if (Files.readSymbolicLink(descriptor).startsWith(directory.toRealPath())) {
+                        return descriptor;
+                    }
+                } catch (NoSuchFileException ignored) {
+                    // Another thread has closed it.
+                }
+            }
+        }
+        throw new AssertionError("no file is open in " + directory);
     }
 }
