@@ -1,5 +1,6 @@
 package dev.quoin.simulation;
 
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerRequests;
@@ -7,6 +8,7 @@ import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.encryption.EncryptedDisk;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.Toll;
@@ -56,6 +58,10 @@ final class Machine {
     private boolean removed;
     private @Nullable MemberProcess process;
     private @Nullable MachineDisk disk;
+
+    /** The disk as the member sees it. */
+    private @Nullable Disk provided;
+
     private @Nullable WriteAheadLogs logs;
     private @Nullable OpenedMember member;
     private @Nullable Raft raft;
@@ -180,9 +186,10 @@ final class Machine {
         world.levels().restarts(this);
         disk = new MachineDisk(platter, born, world.tally());
         disk.full(full);
-        WriteAheadLogs own = OpenedMember.logs(disk, clock);
+        provided = world.isEncrypted() ? new EncryptedDisk(disk, MachineKeys.draw(random)) : disk;
+        WriteAheadLogs own = OpenedMember.logs(provided, clock);
         logs = world.walReads().map(reads -> reads.observe(this, own)).orElse(own);
-        store.mount(disk);
+        store.mount(provided);
         world.scheduler().at(world.scheduler().now(), born, () -> open(born));
     }
 
@@ -191,7 +198,7 @@ final class Machine {
         OpenedMember.Context context = new OpenedMember.Context(
                 new RecordedRafts(world.rafts(), world.settings().messageBytes(), made -> raft = made),
                 java.util.Objects.requireNonNull(logs),
-                disk(),
+                java.util.Objects.requireNonNull(provided),
                 clock,
                 store,
                 SmallStores.on(clock, executors),
@@ -503,7 +510,11 @@ final class Machine {
     /** One of the last entries in its log cannot be read when it comes back. */
     void loseEntry() {
         crash(Crash.KEEP_UNSYNCED);
-        damage.loseEntry(platter, random);
+        if (world.isEncrypted()) {
+            damage.inflict(platter, random); // its records cannot be found without the key
+        } else {
+            damage.loseEntry(platter, random);
+        }
     }
 
     /** Whether its log lacks, or may turn out to lack, what it has acknowledged. */

@@ -49,6 +49,7 @@ final class World {
     private @Nullable WalReads walReads;
     private @Nullable DiskShares diskShares;
     private @Nullable HeapShares heapShares;
+    private boolean encrypted;
     private boolean peace;
     private long numbers;
     private long thresholdSeed;
@@ -101,6 +102,15 @@ final class World {
             world.addTinyShares(true);
         }
         return world;
+    }
+
+    /** Gives each member the disk of the bundle {@code encryption}. Before {@link #run}. */
+    void encryptDisks() {
+        encrypted = true;
+    }
+
+    boolean isEncrypted() {
+        return encrypted;
     }
 
     /** Now and then slows the links from the leader, for some seconds. Before {@link #run}. */
