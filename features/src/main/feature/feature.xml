@@ -170,6 +170,12 @@
     <bundle start-level="30">mvn:dev.quoin/limits/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-encryption" version="${project.version}" install="manual"
+           description="Encrypts the data directory, if encryption-key-file is set">
+    <feature>quoin-server</feature>
+    <bundle start-level="10">mvn:dev.quoin/encryption/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-oidc" version="${project.version}" install="manual"
            description="Logins with the tokens of OpenID Connect issuers, if oidc-issuers is set">
     <feature>quoin-auth</feature>
@@ -219,6 +225,7 @@
     <feature>quoin-gateway</feature>
     <feature>quoin-console</feature>
     <feature>quoin-limits</feature>
+    <feature>quoin-encryption</feature>
     <feature>quoin-profiling</feature>
     <feature>quoin-tracing</feature>
     <feature>quoin-archive</feature>

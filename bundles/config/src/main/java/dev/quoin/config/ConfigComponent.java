@@ -3,10 +3,12 @@ package dev.quoin.config;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.client.Mirror;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
@@ -53,6 +55,7 @@ public final class ConfigComponent {
             ClusterConfig config) {
         String prefix = config.prefix().strip();
         StateFile state = StateFile.read(stateFile(context, config), prefix);
+        state.withholdWhile(() -> config.state$_$file().isBlank() && isDataEncrypted(admin));
         Report report = new Report(prefix);
         LocalConfigurations local = new LocalConfigurations(admin, state, report);
         PidRules rules = new PidRules(config.denied$_$pids());
@@ -83,6 +86,16 @@ public final class ConfigComponent {
         }
         reporter = new Reporter(client, statusKey, report);
         reporter.start();
+    }
+
+    /** The state holds the values of keys, and is read before the member has its providers, so these cannot encrypt it. */
+    private static boolean isDataEncrypted(ConfigurationAdmin admin) {
+        try {
+            return admin.listConfigurations("(service.pid=dev.quoin.encryption)") != null;
+        } catch (IOException | InvalidSyntaxException e) {
+            LOG.warn("cannot find out whether the data directory is encrypted, so configurations are not saved", e);
+            return true;
+        }
     }
 
     /** {@code bin/etcd} and bnd's launcher discard the bundles' own data at each start. */

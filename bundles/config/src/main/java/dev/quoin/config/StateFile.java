@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ final class StateFile {
     private final Path file;
     private final String prefix;
     private final Map<Section, Map<String, String>> sections = new EnumMap<>(Section.class);
+    private BooleanSupplier withheld = () -> false;
     private boolean changed;
 
     private StateFile(Path file, String prefix) {
@@ -73,6 +75,11 @@ final class StateFile {
         return state;
     }
 
+    /** While the condition holds, the state is kept only in memory, and {@link #save} deletes the file. */
+    synchronized void withholdWhile(BooleanSupplier condition) {
+        withheld = condition;
+    }
+
     /** By PID. */
     synchronized Map<String, String> get(Section section) {
         return sections.getOrDefault(section, Map.of());
@@ -86,7 +93,10 @@ final class StateFile {
     /** Writes the file if it has changed. A failure is logged, and the next call tries again. */
     synchronized void save() {
         try {
-            if (changed) {
+            if (withheld.getAsBoolean()) {
+                changed = true;
+                Files.deleteIfExists(file);
+            } else if (changed) {
                 write();
                 changed = false;
             }

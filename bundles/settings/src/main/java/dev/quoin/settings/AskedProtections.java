@@ -27,7 +27,8 @@ final class AskedProtections {
                 .ifPresent(flag -> {
                     String home = home(pid, flag);
                     // Another configuration answers for what is written in it. One that does not exist opens no port.
-                    Map<String, Object> there = home.equals(pid) ? effective : written.get(home);
+                    Map<String, Object> absent = home.equals(Schema.ENCRYPTION) ? Map.of() : null;
+                    Map<String, Object> there = home.equals(pid) ? effective : written.getOrDefault(home, absent);
                     if (there != null && !has(there, flag)) {
                         lost.add(CheckedConfiguration.printable(key) + ": is not in force; it needs " + flag.name()
                                 + " in a valid " + home);
@@ -46,6 +47,9 @@ final class AskedProtections {
     private String home(String pid, Flag flag) {
         if (!pid.equals(Schema.MEMBER) && schema.keys(pid).containsKey(flag.name())) {
             return pid;
+        }
+        if (schema.keys(Schema.ENCRYPTION).containsKey(flag.name())) {
+            return Schema.ENCRYPTION;
         }
         return flag.places().containsKey("m") && !flag.places().containsKey("e") ? Schema.MEMBER : Schema.ENDPOINT;
     }

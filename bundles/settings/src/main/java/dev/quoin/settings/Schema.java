@@ -19,12 +19,18 @@ final class Schema {
     static final String ENDPOINT = "dev.quoin.endpoint";
     static final String MVCC = "dev.quoin.mvcc";
     static final String LOG = "dev.quoin.log";
+
+    /** Its bundle reads it unchecked, because the offline tools run that bundle without this one. */
+    static final String ENCRYPTION = "dev.quoin.encryption";
+
     static final String GATEWAY = "dev.quoin.proxy.gateway";
     static final String GRPC_PROXY = "dev.quoin.proxy.grpc";
     static final String V2_PROXY = "dev.quoin.proxy.v2";
 
     /** In the order of delivery: what a member reads as it starts comes before its own. */
     static final List<String> PIDS = List.of(LOG, MVCC, ENDPOINT, MEMBER, GATEWAY, GRPC_PROXY, V2_PROXY);
+
+    private static final Map<String, String> PLACES = Map.of("e", ENDPOINT, "k", ENCRYPTION);
 
     private static final String V2_PROXY_FLAGS =
             "proxy(-.*)?|data-dir|initial-cluster|discovery(-proxy|-srv|-srv-name)?"
@@ -37,7 +43,7 @@ final class Schema {
         for (Flag flag : table.all()) {
             flag.places()
                     .forEach((letter, property) ->
-                            keys(letter.equals("e") ? ENDPOINT : MEMBER).put(flag.name(), key(flag, property)));
+                            keys(PLACES.getOrDefault(letter, MEMBER)).put(flag.name(), key(flag, property)));
             if (flag.name().matches(V2_PROXY_FLAGS)) {
                 add(V2_PROXY, key(flag, flag.name()));
             }
@@ -89,7 +95,7 @@ final class Schema {
         if (name.indexOf(0) >= 0) {
             return "the file seems to be in UTF-16; save it as UTF-8";
         }
-        for (String other : PIDS) {
+        for (String other : Stream.concat(PIDS.stream(), Stream.of(ENCRYPTION)).toList()) {
             if (keys(other).containsKey(name)) {
                 return "unknown key here; it belongs in " + other;
             }

@@ -17,8 +17,11 @@ final class Configurations {
     static final String MEMBER = "dev.quoin.member";
     static final String ENDPOINT = "dev.quoin.endpoint";
 
+    /** It exists only if it has a setting, because that turns encryption on. */
+    static final String ENCRYPTION = "dev.quoin.encryption";
+
     /** The letters of {@code flags.txt}. */
-    static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT);
+    static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT, "k", ENCRYPTION);
 
     /** Passed on only if they are given. The member otherwise goes by the size of its entries, and by its store's default retention. */
     private static final Set<String> ONLY_IF_GIVEN = Set.of("snapshot-catchup-entries", "auto-compaction-retention");
@@ -43,6 +46,7 @@ final class Configurations {
                 put(configuration, flag, place.getValue());
             }
         }
+        configurations.remove(ENCRYPTION, Map.of("encryption-key-file", ""));
         configurations.computeIfAbsent(MEMBER, pid -> new TreeMap<>()).put(Launch.STANDALONE, true);
         return configurations;
     }

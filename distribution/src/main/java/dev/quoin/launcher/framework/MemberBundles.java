@@ -6,6 +6,7 @@ import dev.quoin.settings.flags.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +35,8 @@ public final class MemberBundles {
             new Option("enable-pprof", "profiling", "profiling"),
             new Option("enable-distributed-tracing", "tracing", "tracing"),
             new Option("oidc-issuers", "oidc", "oidc"));
+
+    private static final Option ENCRYPTION = new Option("encryption-key-file", "encryption", "encryption");
 
     private MemberBundles() {}
 
@@ -66,6 +69,16 @@ public final class MemberBundles {
                 warnings.accept("--" + option.flag + " has no effect: the bundle " + option.bundle
                         + " is not installed; " + remedy(option, uninstalled));
             }
+        }
+    }
+
+    /** Refuses a member that was given keys, by the flag or by a file, and would write clear text. */
+    public static void checkEncryption(List<Bundle> bundles, List<Path> uninstalled, Set<String> pids) throws Refusal {
+        if (pids.contains(PREFIX + ENCRYPTION.bundle) && has(bundles, "server") && !has(bundles, ENCRYPTION.bundle)) {
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot start a member: it has encryption keys, but the bundle encryption is not installed; "
+                            + remedy(ENCRYPTION, uninstalled));
         }
     }
 

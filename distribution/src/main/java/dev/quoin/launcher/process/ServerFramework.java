@@ -11,6 +11,7 @@ import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.ConfigurationWriter;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
@@ -242,6 +243,7 @@ public final class ServerFramework {
             updates.warnOfUnused();
             List<Bundle> installed = order.bundles();
             check.check(installed, uninstalled);
+            MemberBundles.checkEncryption(installed, uninstalled, configurations.keySet());
             framework.start();
             // All at once costs a tenth less than one by one; a bundle that cannot be resolved fails when it is
             // started.

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.Bundle;
@@ -55,6 +57,18 @@ final class MemberBundlesTest {
         Path jar = Path.of(feature + "-1.5.0.jar").toAbsolutePath();
         MemberBundles.check(bundles, List.of(jar), settings, warnings::add);
         assertThat(warnings).singleElement().asString().endsWith("'quoin bundle install' on " + jar);
+    }
+
+    @Test
+    void refusesKeysWithoutTheBundleThatEncrypts() throws Refusal {
+        Bundle server = bundle("dev.quoin.server");
+        Set<String> keys = Set.of("dev.quoin.encryption");
+        MemberBundles.checkEncryption(List.of(server), List.of(), Set.of("dev.quoin.member"));
+        MemberBundles.checkEncryption(List.of(server, bundle("dev.quoin.encryption")), List.of(), keys);
+
+        Refusal refusal = catchThrowableOfType(
+                Refusal.class, () -> MemberBundles.checkEncryption(List.of(server), List.of(), keys));
+        assertThat(refusal.reason()).contains("add the feature encryption");
     }
 
     /** A bundle with a name and no headers. */

@@ -21,6 +21,7 @@ public final class Protections {
             "ca-file",
             "peer-ca-file",
             "peer-ca-key-file",
+            "encryption-key-file",
             "discovery-cacert",
             "discovery-insecure-transport",
             "join-cacert",
