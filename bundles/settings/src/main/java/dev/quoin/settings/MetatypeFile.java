@@ -13,7 +13,7 @@ import javax.xml.stream.XMLStreamWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Run by the build: writes the Metatype descriptions of the two configurations that several bundles read. Consoles show only
+ * Run by the build: writes the Metatype descriptions of the configurations that the table of flags defines. Consoles show only
  * one bundle's description of a PID, so this one has all keys. They are strings, which take the spellings of the flags.
  */
 public final class MetatypeFile {
@@ -27,6 +27,7 @@ public final class MetatypeFile {
         Schema schema = new Schema();
         write(directory, schema, Schema.MEMBER, "Quoin member");
         write(directory, schema, Schema.ENDPOINT, "Quoin endpoint");
+        write(directory, schema, Schema.ENCRYPTION, "Quoin encryption at rest");
     }
 
     private static void write(Path directory, Schema schema, String pid, String title)
