@@ -106,15 +106,16 @@ class V2ClusterTest {
 
     private static void changesMembers(Server through, V2Client etcd, V2Client quoin) throws Exception {
         V2Etcdctl etcdctl = new V2Etcdctl(through.endpoint());
-        String added = etcdctl.run("member add third http://127.0.0.1:" + Ports.free());
+        // Without --no-sync, etcdctl asks any member, and Quoin may not have applied a change that etcd has answered.
+        String added = etcdctl.run("--no-sync member add third http://127.0.0.1:" + Ports.free());
         Matcher id = Pattern.compile("with ID (\\w+) to cluster").matcher(added);
         assertThat(id.find()).as(added).isTrue();
-        assertThat(etcdctl.run("member update " + id.group(1) + " http://127.0.0.1:" + Ports.free()))
+        assertThat(etcdctl.run("--no-sync member update " + id.group(1) + " http://127.0.0.1:" + Ports.free()))
                 .startsWith("0 Updated member");
         etcd.await("/v2/members", quoin.get("/v2/members").body());
         assertThat(quoin.get("/v2/machines").body())
                 .isEqualTo(etcd.get("/v2/machines").body());
-        assertThat(etcdctl.run("member remove " + id.group(1))).startsWith("0 Removed member");
+        assertThat(etcdctl.run("--no-sync member remove " + id.group(1))).startsWith("0 Removed member");
         for (String gone : List.of(id.group(1), "abc")) {
             assertThat(quoin.send("DELETE", "/v2/members/" + gone, ""))
                     .isEqualTo(etcd.send("DELETE", "/v2/members/" + gone, ""));
