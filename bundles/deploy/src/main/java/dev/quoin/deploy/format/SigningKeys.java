@@ -71,7 +71,7 @@ public final class SigningKeys {
                     + " give the path of a key file, and give members only the public key");
         }
         try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return Text.ofPem(in.readNBytes(FILE_BYTES_MAX)).replaceAll("#.*", "");
+            return Text.decode(in.readNBytes(FILE_BYTES_MAX)).replaceAll("#.*", "");
         } catch (NoSuchFileException e) {
             throw new DeployException("the key file " + file + " does not exist", e);
         } catch (IOException | InvalidPathException e) {

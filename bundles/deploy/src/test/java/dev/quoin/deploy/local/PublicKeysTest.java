@@ -19,6 +19,7 @@ import dev.quoin.itests.support.Seeded;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -75,6 +76,16 @@ final class PublicKeysTest {
         ofFile.verify(signed);
         Files.writeString(file, "# " + encoded);
         assertThatThrownBy(() -> ofFile.verify(signed)).hasMessageContaining("holds no Ed25519 public key");
+    }
+
+    @Test
+    void aKeyThatWindowsPowerShellHasAppendedIsNotSilentlySkipped(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("keys"), new PublicKeysTest().encoded + "\n");
+        Files.writeString(file, encoded + "\r\n", StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
+        assertThat(new PublicKeys(List.of(file.toString())).problems())
+                .singleElement()
+                .asString()
+                .contains(file.toString(), "line 2", "save it as UTF-8");
     }
 
     @Seeded(count = 100)

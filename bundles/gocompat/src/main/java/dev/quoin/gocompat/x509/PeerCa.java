@@ -75,8 +75,14 @@ public final class PeerCa {
     /** Reads a file, whose certificates and keys may be in any order. The error says what is wrong, and quotes nothing of it. */
     public static PeerCa read(Path file) throws IOException {
         byte[] pem = Pem.read(file);
+        String text;
+        try {
+            text = Text.decode(pem);
+        } catch (IOException e) {
+            throw new IOException(file + " is not PEM: " + e.getMessage(), e);
+        }
         List<PemBlock> blocks = PemBlock.all(pem);
-        if (blocks.isEmpty() || blocks.size() != Text.ofPem(pem).split("-----BEGIN ", -1).length - 1) {
+        if (blocks.isEmpty() || blocks.size() != text.split("-----BEGIN ", -1).length - 1) {
             throw new IOException(
                     file + " is incomplete or is not PEM; copy the whole file that 'quoin peer-ca create' made");
         }

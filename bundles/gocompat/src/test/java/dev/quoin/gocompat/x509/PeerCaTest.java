@@ -97,6 +97,12 @@ final class PeerCaTest {
     }
 
     @Test
+    void aCaThatWindowsPowerShellHasAppendedIsNotSilentlySkipped() throws Exception {
+        String appended = new String(PeerCa.create(NOW).text().getBytes(UTF_16LE), UTF_8);
+        assertRefused(old.text() + appended, "save it as UTF-8");
+    }
+
+    @Test
     void aDamagedFileIsRefusedOrStillHasItsCa() throws Exception {
         Random random = new Random(1);
         byte[] whole = old.text().getBytes(UTF_8);
