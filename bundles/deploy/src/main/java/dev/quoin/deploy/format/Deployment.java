@@ -33,7 +33,7 @@ public record Deployment(
     public static final Deployment NONE =
             new Deployment(FORMAT, Purpose.APPLY, "", 0, Content.EMPTY, Content.EMPTY, "", List.of());
 
-    /** Supplies what the documents of release 1.1.0 lack. */
+    /** Supplies the fields that a stored document may lack; see {@code FORMAT.md}. */
     public Deployment {
         trial = Objects.requireNonNullElse(trial, TrialSettings.DEFAULT);
         earlier = Objects.requireNonNullElse(earlier, List.of());

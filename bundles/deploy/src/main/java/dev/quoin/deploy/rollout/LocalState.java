@@ -53,7 +53,7 @@ public record LocalState(
             Turn turn) {
         static final Intent NONE = new Intent(false, Content.EMPTY, List.of(), List.of(), "", 0, Turn.NONE);
 
-        /** Supplies what the files of release 1.1.0 lack. */
+        /** Supplies the field that a stored file may lack; see {@code FORMAT.md}. */
         public Intent {
             turn = Objects.requireNonNullElse(turn, Turn.NONE);
         }
@@ -72,7 +72,7 @@ public record LocalState(
      * What a member needs to know if its process ends during a change.
      *
      * @param serial the deployment for which the change began
-     * @param process identifies the run of the process; it is empty in a change that release 1.1.0 began
+     * @param process identifies the run of the process; it is empty if the stored file has no turn
      * @param judge the member's name if its trial decides over the rollout, else the empty string
      * @param fallback what the member then starts with
      * @param affected the bundles whose code or configuration the steps so far have changed, and those that depend on them

@@ -44,7 +44,7 @@ record Restart(LocalState state, String process) {
                 intent.target().configurations().forEach(all::putIfAbsent);
             }
         } else if (!intent.step().isEmpty() && !intent.step().equals(LocalChange.CONFIGURE)) {
-            // The stored state is of release 1.1.0, which wrote all of the target's configurations in its first step.
+            // A change that was stored without a turn wrote all of the target's configurations in its first step.
             all.putAll(intent.target().configurations());
         }
         Content content = new Content(List.of(), all, List.of(), "");
