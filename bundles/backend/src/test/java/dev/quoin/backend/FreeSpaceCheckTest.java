@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.MoveRefusedException;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.backend.migration.FreeSpaceCheck;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
@@ -47,6 +48,15 @@ class FreeSpaceCheckTest extends ThreeEngines {
         refused(room, memory, memory, 40 * HEAP_PERCENT, "of the current copy");
         fits(room, memory, memory, 25 * HEAP_PERCENT);
         refused(room, xodus, memory, 60 * HEAP_PERCENT, "raise QUOIN_HEAP");
+    }
+
+    /** A larger store would raise NOSPACE for the whole cluster as soon as it serves. */
+    @Test
+    void theDiskIsLeftOnlyByAStoreThatFitsTheLimitForKeys() {
+        FreeSpaceCheck room = room(Long.MAX_VALUE);
+        long bytesAtLimit = MemoryShare.STATE.bytes() / 120 * 100;
+        fits(room, xodus, memory, bytesAtLimit - MIB);
+        refused(room, xodus, memory, bytesAtLimit + MIB, "raise QUOIN_HEAP");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.jvm.MemberJvm;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.backend.buffer.WriterWork;
 import dev.quoin.common.errors.Advice;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class FreeSpaceCheck {
     /** The heap overhead of a store in memory, in per cent of its pairs' bytes. */
     private static final long HEAP_OVERHEAD_PERCENT = 20;
 
-    /** The part of the heap that stores in memory may take, all together. */
+    /** The part of the heap that a store in memory and its copy may take together, until the copy serves. */
     private static final long HEAP_PERCENT = 60;
 
     /** For how long a defragmentation waits while the engine returns no space. */
@@ -116,7 +117,7 @@ public final class FreeSpaceCheck {
     }
 
     private static void requireHeap(long needed, long taken) throws MoveRefusedException {
-        long heap = MemberJvm.heapBytes() / 100 * HEAP_PERCENT;
+        long heap = taken == 0 ? MemoryShare.STATE.bytes() : MemberJvm.heapBytes() / 100 * HEAP_PERCENT;
         if (needed + taken > heap) {
             throw refused("the store needs about " + mib(needed) + " of heap"
                     + (taken == 0 ? "" : " in addition to the " + mib(taken) + " of the current copy")
