@@ -165,7 +165,7 @@ class SmallContainerTest {
         }
     }
 
-    private static void awaitWrites(List<Server> members, LargestWrites writes, int count) {
+    private static void awaitWrites(List<Server> members, LargestWrites writes, int count) throws IOException {
         Await.until(
                 count + " puts and transactions",
                 () -> writes.haveWritten(count) || !members.stream().allMatch(Server::isAlive));
@@ -192,12 +192,12 @@ class SmallContainerTest {
         }
     }
 
-    private static double walBytes(Server member) {
+    private static double walBytes(Server member) throws IOException {
         return metric(member, "etcd_disk_wal_write_bytes_total");
     }
 
-    private static double metric(Server member, String name) {
-        String line = member.page("/metrics")
+    private static double metric(Server member, String name) throws IOException {
+        String line = Http.get(member.endpoint() + "/metrics")
                 .lines()
                 .filter(each -> each.startsWith(name + " "))
                 .findFirst()
