@@ -24,6 +24,7 @@ public final class Main {
             "--objects",
             "--ordinary",
             "--recipes",
+            "--encryption",
             "--catch-up");
 
     private static final List<String> README_ROWS = List.of(
@@ -77,6 +78,7 @@ public final class Main {
                 case "--swaps" -> new SwapRows(pair).run();
                 case "--rollout" -> new RolloutRows(pair).run();
                 case "--limits" -> new LimitRows(pair).run();
+                case "--encryption" -> EncryptionRows.run(pair);
                 case "--recipes" -> new RecipeRows(pair).run();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();

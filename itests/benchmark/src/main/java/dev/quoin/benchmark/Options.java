@@ -56,6 +56,7 @@ final class Options {
                         "--distributions",
                         "--ordinary",
                         "--limits",
+                        "--encryption",
                         "--recipes",
                         "--growth",
                         "--swaps",
@@ -147,6 +148,8 @@ final class Options {
                                 beside defragmentations
               --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
+              --encryption      a member with encryption at rest beside the same member without it: warm puts, and lists and
+                                restarts with the data of --store
               --recipes         the Java client's lock: a crowd of threads, idle candidates of Spring, and two clients beside jetcd's
 
             Options:

@@ -70,12 +70,47 @@ final class StoreRows {
         }
     }
 
-    private void requests() throws IOException, InterruptedException {
-        long count = Math.min(100_000, content.keys() / 3);
+    /** Fills the store of each in turn, and measures only restarts and warm lists, once in each round. */
+    static void listsAndRestarts(Pair pair) throws IOException, InterruptedException {
+        List<String> names = List.of("restart: seconds", "later list: seconds");
+        if (names.stream().anyMatch(pair.options()::wants)) {
+            double[][] ofEtcd = listsAndRestarts(pair.options(), pair.etcd(), names);
+            double[][] ofQuoin = listsAndRestarts(pair.options(), pair.quoin(), names);
+            for (int i = 0; i < names.size(); i++) {
+                Report.total(names.get(i), ofEtcd[i], ofQuoin[i]);
+            }
+        }
+    }
+
+    private static double[][] listsAndRestarts(Options options, Subject subject, List<String> names)
+            throws IOException, InterruptedException {
+        double[][] rounds = new double[names.size()][options.rounds];
+        try (ServerProcess server = ServerProcess.start(subject, Options.BOTH_CPUS, false)) {
+            StoreRows rows = new StoreRows(options, server);
+            rows.fill();
+            for (int round = 0; round < options.rounds; round++) {
+                server.server().stop();
+                rows.start("restart");
+                rows.timed("first list after a start", rows::list);
+                rows.timed("later list", rows::list);
+                for (int i = 0; i < names.size(); i++) {
+                    rounds[i][round] = rows.figures.getOrDefault(names.get(i), Double.NaN);
+                }
+            }
+        }
+        return rounds;
+    }
+
+    private void fill() throws IOException, InterruptedException {
         // With a hundred large transactions waiting, a member would log each of them as a slow request.
         int writers = content.creationCount() < content.keys() ? CLIENTS / 10 : CLIENTS;
         timed("fill", channel -> new Load(List.of(channel), writers, content.creations()).run(content.creationCount()));
         record("fill: CPU seconds", server.cpuSeconds());
+    }
+
+    private void requests() throws IOException, InterruptedException {
+        long count = Math.min(100_000, content.keys() / 3);
+        fill();
         alone("watched updates", channel -> {
             try (StoreWatch watch = new StoreWatch(channel, revision(channel) + 1)) {
                 new Load(List.of(channel), CLIENTS, content.updates()).run(count);
