@@ -62,4 +62,9 @@ public final class Encryption extends EncryptedDisk implements Stores, Directory
     public List<String> status(DirectoryContents contents) throws IOException {
         return inspection.status(contents);
     }
+
+    @Override
+    public boolean needsRewrite(DirectoryContents contents) throws IOException {
+        return inspection.needsRewrite(contents);
+    }
 }

@@ -71,19 +71,36 @@ final class Inspection implements DirectoryInspector {
         }
     }
 
+    /** Only clear text cannot wait. A rewrite for another key, or for none, is the operator's step, on one member at a time. */
+    @Override
+    public boolean needsRewrite(DirectoryContents contents) throws IOException {
+        return keys.current().isPresent() && usedKeys(contents).containsValue(Optional.<String>empty());
+    }
+
+    /** Returns the key of each file and store, which is absent for clear text. */
+    private Map<Path, Optional<String>> usedKeys(DirectoryContents contents) throws IOException {
+        Map<Path, Optional<String>> used = keyNames.of(contents.files());
+        for (Path store : contents.stores()) {
+            if (!stored.list(store).isEmpty()) {
+                Optional<Header> header = header(stored, store.resolve(EncryptedStores.KEY_FILE));
+                used.put(store, header.map(Header::keyName));
+            }
+        }
+        return used;
+    }
+
     @Override
     public List<String> status(DirectoryContents contents) throws IOException {
         Optional<String> current = keys.current();
-        List<Optional<String>> used = new ArrayList<>(keyNames.of(contents.files()));
-        for (Path store : contents.stores()) {
-            if (!stored.list(store).isEmpty()) {
-                used.add(header(stored, store.resolve(EncryptedStores.KEY_FILE)).map(Header::keyName));
-            }
-        }
+        Map<Path, Optional<String>> used = usedKeys(contents);
         NavigableSet<String> needed =
-                used.stream().flatMap(Optional::stream).collect(Collectors.toCollection(TreeSet::new));
+                used.values().stream().flatMap(Optional::stream).collect(Collectors.toCollection(TreeSet::new));
         List<String> sentences = new ArrayList<>();
-        sentences.add(summary(current, needed, used.contains(Optional.<String>empty())));
+        Optional<Path> clear = used.entrySet().stream()
+                .filter(file -> file.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .findFirst();
+        sentences.add(summary(current, needed, clear));
         if (!contents.setAside().isEmpty()) {
             sentences.add("these copies are never rewritten, and may be in clear text or need an older key: "
                     + contents.setAside().stream()
@@ -96,12 +113,14 @@ final class Inspection implements DirectoryInspector {
         return sentences.stream().map(sentence -> "encryption: " + sentence).toList();
     }
 
-    private static String summary(Optional<String> current, NavigableSet<String> needed, boolean anyClear) {
+    /** It names one file in clear text, because that may be a user's own, which no rewrite replaces. */
+    private static String summary(Optional<String> current, NavigableSet<String> needed, Optional<Path> clear) {
         NavigableSet<String> old = new TreeSet<>(needed);
         current.ifPresent(old::remove);
         List<String> left = new ArrayList<>();
-        if (anyClear && current.isPresent()) {
-            left.add("some files are still in clear text");
+        if (clear.isPresent() && current.isPresent()) {
+            left.add(
+                    "some files are still in clear text, such as " + clear.get().getFileName());
         }
         if (!old.isEmpty()) {
             left.add("some files still need " + named(old));

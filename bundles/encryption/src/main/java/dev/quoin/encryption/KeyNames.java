@@ -5,17 +5,15 @@ import dev.quoin.api.env.DiskFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Remembers which keys the files need. The status asks every few seconds, and each opening of a locked file, such as a WAL segment,
- * keeps a descriptor until the lock is released. It holds at most the files of the last call. Thread-safe.
+ * keeps a descriptor until the lock is released. It holds only files that existed at the last call. Thread-safe.
  */
 final class KeyNames {
 
@@ -27,13 +25,13 @@ final class KeyNames {
     }
 
     /** Returns each file's key, which is absent for clear text. It leaves out the files that are empty, damaged or gone. */
-    synchronized List<Optional<String>> of(List<Path> files) throws IOException {
-        known.keySet().retainAll(files.stream().map(KeyNames::normal).collect(Collectors.toCollection(HashSet::new)));
-        List<Optional<String>> names = new ArrayList<>();
+    synchronized Map<Path, Optional<String>> of(List<Path> files) throws IOException {
+        known.keySet().removeIf(file -> !stored.exists(file));
+        Map<Path, Optional<String>> names = new LinkedHashMap<>();
         for (Path file : files) {
             Path path = normal(file);
             if (known.containsKey(path) || read(path)) {
-                names.add(known.get(path));
+                names.put(file, known.get(path));
             }
         }
         return names;

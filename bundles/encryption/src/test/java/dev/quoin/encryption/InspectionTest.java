@@ -52,8 +52,8 @@ class InspectionTest {
         renewStore(with(FixedKeys.FIRST));
         Encryption both = with(FixedKeys.BOTH);
         assertThat(status(both))
-                .isEqualTo("encryption: new files use the key k2, but some files are still in clear text, and some"
-                        + " files still need the key k1; run quoin rewrite");
+                .isEqualTo("encryption: new files use the key k2, but some files are still in clear text, such as"
+                        + " state, and some files still need the key k1; run quoin rewrite");
         renewFile(both);
         assertThat(status(both)).contains("but some files still need the key k1");
         renewStore(both);
@@ -66,6 +66,24 @@ class InspectionTest {
         assertThat(status(off)).isEqualTo("encryption: it is off, and no file needs a key");
         renewFile(both);
         assertThat(status(with(FixedKeys.BOTH))).contains("some files are still in clear text");
+    }
+
+    @Test
+    void onlyClearTextBesideACurrentKeyDemandsARewrite() throws IOException {
+        renewFile(with(FixedKeys.OFF));
+        renewStore(with(FixedKeys.OFF));
+        assertThat(with(FixedKeys.OFF).needsRewrite(contents())).isFalse();
+
+        Encryption first = with(FixedKeys.FIRST);
+        renewFile(first);
+        assertThat(first.needsRewrite(contents())).as("the store").isTrue();
+        renewStore(first);
+        assertThat(first.needsRewrite(contents())).isFalse();
+        assertThat(with(FixedKeys.BOTH).needsRewrite(contents()))
+                .as("an old key")
+                .isFalse();
+        renewFile(with(FixedKeys.OFF));
+        assertThat(with(FixedKeys.FIRST).needsRewrite(contents())).as("a file").isTrue();
     }
 
     @Test

@@ -48,6 +48,7 @@ final class BundleOperations implements Operations {
             Readiness readiness,
             MemberTracker tracker,
             BackendMigrations moves,
+            AutomaticRewrite rewrites,
             StartStop startStop,
             BundleUpdate replacement,
             BundleInstall installer,
@@ -282,8 +283,7 @@ final class BundleOperations implements Operations {
 
     @Override
     public Operation rewrite() throws OperationException {
-        RewriteOperation rewrite = new RewriteOperation(delegates.context, delegates.moves, this::providerNotes);
-        return delegates.thread.beginCancellable("rewrite", policy, rewrite::run);
+        return delegates.rewrites.joinOrBegin();
     }
 
     @Override

@@ -67,6 +67,7 @@ public final class OperationsComponent {
                 context.registerService(Operations.class, wiring.operations(), null),
                 context.registerService(Absence.class, wiring.missing(), null),
                 context.registerService(StatusSource.class, wiring.inventory(), null),
+                context.registerService(StatusSource.class, wiring.rewrites(), null),
                 context.registerService(AdminGrpc.AsyncService.class, new AdminService(wiring.operations()), null),
                 context.registerService(
                         BiFunction.class.getName(),

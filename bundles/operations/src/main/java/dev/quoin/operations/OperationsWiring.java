@@ -80,6 +80,7 @@ final class OperationsWiring implements AutoCloseable {
     private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
     private final BundleOperations operations;
+    private final AutomaticRewrite rewrites;
     private final BundleJars jars;
     private final Prerequisites prerequisites;
     /** Null while the member has no configuration, and so no directory. */
@@ -152,6 +153,13 @@ final class OperationsWiring implements AutoCloseable {
                 thread,
                 tracker::engine,
                 deployment);
+        BackendMigrations moves = new BackendMigrations(tracker, bundles::has);
+        RewriteOperation rewrite = new RewriteOperation(context, moves, bundles.providers()::notes);
+        rewrites = new AutomaticRewrite(
+                readiness::isReady,
+                bundles.providers()::needRewrite,
+                () -> thread.beginCancellable("rewrite", OperationPolicy.LOCAL, rewrite::run),
+                System::nanoTime);
         operations = new BundleOperations(
                 new BundleOperations.Delegates(
                         context,
@@ -162,7 +170,8 @@ final class OperationsWiring implements AutoCloseable {
                         failedComponents,
                         readiness,
                         tracker,
-                        new BackendMigrations(tracker, bundles::has),
+                        moves,
+                        rewrites,
                         startStop,
                         new BundleUpdate(updates),
                         new BundleInstall(
@@ -222,6 +231,10 @@ final class OperationsWiring implements AutoCloseable {
         return inventory;
     }
 
+    AutomaticRewrite rewrites() {
+        return rewrites;
+    }
+
     BundleJars jars() {
         return jars;
     }
@@ -257,6 +270,7 @@ final class OperationsWiring implements AutoCloseable {
         });
         configure(config);
         questions.later(startStop::resume);
+        questions.repeat(AutomaticRewrite.LOOK_INTERVAL, rewrites::look);
     }
 
     /** Moves the admin socket if the data directory has changed. SCR never calls this during {@link #close}. */

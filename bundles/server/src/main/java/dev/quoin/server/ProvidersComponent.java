@@ -75,6 +75,11 @@ public final class ProvidersComponent implements Providers {
     }
 
     @Override
+    public boolean needsRewrite() {
+        return providers.needsRewrite();
+    }
+
+    @Override
     public StorageProviders forTool(Path dataDirectory, Path walDirectory) throws IOException {
         return providers.forTool(dataDirectory, walDirectory);
     }

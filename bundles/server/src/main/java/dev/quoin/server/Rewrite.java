@@ -89,9 +89,7 @@ final class Rewrite {
         // First, so that each attempt without a quorum or without room does not leave one more segment.
         applyEntry();
         requireRoom();
-        List<Path> old = DirectoryListing.of(directory).files().stream()
-                .filter(file -> file.toString().matches(".*\\.(wal|snap|checkpoint|db)"))
-                .toList();
+        List<Path> old = DirectoryListing.replacedByRewrite(directory).files();
         long kept = cutLog();
 
         enter(Step.CHECKPOINT);

@@ -30,6 +30,9 @@ public interface Providers {
     /** Returns what the providers' inspectors say of the member's data directory. It blocks on disk I/O. */
     List<String> notes();
 
+    /** Returns whether an inspector demands a rewrite of the member's data directory now. It blocks on disk I/O. */
+    boolean needsRewrite();
+
     /**
      * Returns the best providers to an offline tool, in a framework without a member. It blocks on disk I/O. Call it once they are
      * {@linkplain #isSettled settled}.

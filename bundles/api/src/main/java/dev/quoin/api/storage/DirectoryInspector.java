@@ -30,4 +30,13 @@ public interface DirectoryInspector {
     default List<String> status(DirectoryContents contents) throws IOException {
         return List.of();
     }
+
+    /**
+     * Returns whether the member must rewrite its directory without waiting for {@code quoin rewrite}, because some files lack a
+     * protection that was asked for. A serving member asks every few seconds, and names only its store, WAL segments, snapshots and
+     * checkpoints. After a rewrite, the provider can no longer be removed by a rollback.
+     */
+    default boolean needsRewrite(DirectoryContents contents) throws IOException {
+        return false;
+    }
 }

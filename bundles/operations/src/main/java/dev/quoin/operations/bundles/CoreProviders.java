@@ -28,6 +28,11 @@ public record CoreProviders(BundleContext context) {
         return ask(Providers::notes, List.of());
     }
 
+    /** See {@link Providers#needsRewrite}. */
+    public boolean needRewrite() {
+        return ask(Providers::needsRewrite, false);
+    }
+
     /** See {@link Providers#required}. */
     public Set<String> required() {
         return ask(Providers::required, Set.of());

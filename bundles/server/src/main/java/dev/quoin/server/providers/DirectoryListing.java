@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Sorts the files of a data directory for a {@link DirectoryInspector}. It lists past the {@code Disk}, whose paths are the file system's. */
 public final class DirectoryListing {
@@ -25,7 +26,22 @@ public final class DirectoryListing {
 
     private static final String STORE = ".+-[0-9]+";
 
+    private static final Pattern DATA =
+            Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16})?\\.(wal|snap|checkpoint|snap\\.db)");
+
     private DirectoryListing() {}
+
+    /**
+     * Returns the store, WAL segments, snapshots and checkpoints, but no file that somebody else has put beside them. While there are
+     * several stores it returns none, because one of them may be half created or half deleted.
+     */
+    public static DirectoryContents replacedByRewrite(DataDirectory directory) throws IOException {
+        DirectoryContents all = of(directory);
+        List<Path> data = all.files().stream()
+                .filter(file -> DATA.matcher(String.valueOf(file.getFileName())).matches())
+                .toList();
+        return new DirectoryContents(data, all.stores().size() == 1 ? all.stores() : List.of(), List.of());
+    }
 
     /** Returns what a directory holds. It need not exist. */
     public static DirectoryContents of(DataDirectory directory) throws IOException {

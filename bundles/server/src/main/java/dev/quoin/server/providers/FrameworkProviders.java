@@ -32,12 +32,14 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.framework.hooks.service.FindHook;
 import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /** The providers in an OSGi framework. It connects the classes of this package with the framework's events. */
@@ -118,6 +120,13 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     @Override
     public List<String> notes() {
         return guard.directory().map(inspectors::status).orElse(List.of());
+    }
+
+    @Override
+    public boolean needsRewrite() {
+        // The rollback of a provider that is on trial needs the old files.
+        return changes.isEmpty()
+                && guard.directory().filter(inspectors::needRewrite).isPresent();
     }
 
     @Override
@@ -271,6 +280,22 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
         @Override
         public void inspect(DataDirectory directory) throws IOException {
             inspectors.check(directory);
+        }
+
+        @Override
+        public boolean isConfigured(String pid) throws IOException {
+            ServiceReference<ConfigurationAdmin> reference = context.getServiceReference(ConfigurationAdmin.class);
+            ConfigurationAdmin admin = reference == null ? null : context.getService(reference);
+            if (admin == null) {
+                return false;
+            }
+            try {
+                return admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + pid + ")") != null;
+            } catch (InvalidSyntaxException e) {
+                throw new IllegalArgumentException(pid, e);
+            } finally {
+                context.ungetService(reference);
+            }
         }
 
         /** Returns the active bundles that may have a third party's provider. */

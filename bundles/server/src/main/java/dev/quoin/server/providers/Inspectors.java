@@ -51,6 +51,20 @@ record Inspectors(BundleContext context) {
         return notes;
     }
 
+    /** Returns whether an inspector demands a rewrite. One that fails does not. */
+    boolean needRewrite(DataDirectory directory) {
+        for (ServiceReference<DirectoryInspector> reference : references()) {
+            boolean needed = SafeCaller.call(
+                    () -> fetch(reference).needsRewrite(DirectoryListing.replacedByRewrite(directory)),
+                    failure -> false);
+            context.ungetService(reference);
+            if (needed) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean has(String bundle) {
         return references().stream().map(Inspectors::name).anyMatch(bundle::equals);
     }

@@ -1,6 +1,7 @@
 package dev.quoin.server.providers;
 
 import dev.quoin.api.providers.CoreService;
+import dev.quoin.api.storage.RefusedException;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.os.FailureText;
 import dev.quoin.server.config.DataDirectory;
@@ -18,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /** Keeps a member from opening its data without the providers that wrote it. It outlives the member's runs. Any thread. */
 public final class ProviderGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderGuard.class);
+
+    /** The name of the bundle, and the PID of the configuration that asks for it. */
+    private static final String ENCRYPTION = "dev.quoin.encryption";
 
     /** What the guard needs to know of the OSGi framework. By default there are only Quoin's own providers. */
     interface Framework {
@@ -47,6 +51,11 @@ public final class ProviderGuard {
 
         /** Returns whether a bundle's providers are off, while its inspector guards the files that they have written. */
         default boolean isOff(String bundle) {
+            return false;
+        }
+
+        /** Returns whether a configuration exists, whether or not a bundle reads it. */
+        default boolean isConfigured(String pid) throws IOException {
             return false;
         }
 
@@ -111,6 +120,11 @@ public final class ProviderGuard {
                         + "; correct that, or uninstall the bundle";
             }
         }
+        // An operation that takes the bundle away fails in begin, and is rolled back at once.
+        if (lacksEncryption() && !framework.changing().contains(ENCRYPTION)) {
+            return "waiting for the bundle " + ENCRYPTION + ", because the member has encryption keys; install the"
+                    + " feature quoin-encryption and start its bundle, or delete the configuration " + ENCRYPTION;
+        }
         Set<String> required = present.required();
         required.removeAll(framework.changing());
         required.removeIf(framework::isOff);
@@ -141,6 +155,12 @@ public final class ProviderGuard {
         return "";
     }
 
+    /** A bundle that is not installed, or does not start, has no component that could be waited for. */
+    private boolean lacksEncryption() throws IOException {
+        return framework.isConfigured(ENCRYPTION)
+                && framework.thirdParties().stream().map(ThirdParty::bundle).noneMatch(ENCRYPTION::equals);
+    }
+
     private static List<String> services(String bundle, List<ThirdParty> providers) {
         return providers.stream()
                 .filter(provider -> provider.bundle().equals(bundle))
@@ -150,6 +170,10 @@ public final class ProviderGuard {
 
     /** Begins a run with the present providers. */
     public ProviderRun begin(DataDirectory directory, WriteAheadLogs logs) throws IOException {
+        if (lacksEncryption()) {
+            throw new RefusedException("the member has encryption keys, and would write clear text without the bundle "
+                    + ENCRYPTION + "; turn encryption off first (docs/encryption.md)");
+        }
         ProviderRun begun = new ProviderRun(framework, directory, logs);
         run = begun;
         return begun;

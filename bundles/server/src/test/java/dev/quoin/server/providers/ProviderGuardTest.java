@@ -47,6 +47,7 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     private boolean installed = true;
     private List<Pending> pending = List.of();
     private boolean off;
+    private Set<String> configured = Set.of();
     private DataDirectory directory;
 
     @Override
@@ -82,6 +83,11 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
     @Override
     public boolean isOff(String bundle) {
         return off;
+    }
+
+    @Override
+    public boolean isConfigured(String pid) {
+        return configured.contains(pid);
     }
 
     @BeforeEach
@@ -130,6 +136,24 @@ final class ProviderGuardTest implements ProviderGuard.Framework {
         present = List.of();
         off = true;
         assertThat(guard.awaited(directory)).isEmpty();
+    }
+
+    @Test
+    void aMemberWithEncryptionKeysDoesNotStartWithoutThatBundle() throws Exception {
+        String encryption = "dev.quoin.encryption";
+        bootstrap();
+        configured = Set.of(encryption);
+        present = List.of(DISK);
+        assertThat(guard.awaited(directory)).contains("waiting for the bundle " + encryption, "quoin-encryption");
+
+        changing = Set.of(encryption);
+        assertThat(guard.awaited(directory)).isEmpty();
+        assertThatThrownBy(this::restart).hasMessageContaining("would write clear text");
+
+        changing = Set.of();
+        present = List.of(new ThirdParty(CoreService.DISK, encryption, "2.0.0"));
+        assertThat(guard.awaited(directory)).isEmpty();
+        restart();
     }
 
     @Test

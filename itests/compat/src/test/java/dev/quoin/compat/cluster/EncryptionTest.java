@@ -115,7 +115,8 @@ class EncryptionTest {
         changeKey(cluster);
         check(cluster, "a new key");
         for (Server member : cluster.members()) {
-            assertThat(member.wholeLog()).doesNotContain(key("k1"), key("k2"), "encrypted file is damaged");
+            assertThat(member.wholeLog())
+                    .doesNotContain(key("k1"), key("k2"), "encrypted file is damaged", "a provider demands it");
         }
     }
 
@@ -199,8 +200,9 @@ class EncryptionTest {
             keys("k1", "k1");
             member.stop();
             member.launch(keyFlag()).awaitReady();
-            assertThat(member.quoin("status")).contains("some files are still in clear text");
-            member.quoin("rewrite");
+            write(member, 50);
+            member.awaitLine("the data directory was rewritten");
+            assertThat(member.quoin("status")).contains("all files use the key k1");
             write(member, 50);
             cluster.hash();
             assertThat(inClearText(member)).isEmpty();

@@ -5,6 +5,7 @@ import static dev.quoin.api.providers.CoreService.WAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,30 @@ final class KilledCommandsTest {
             KilledMember.assertServes(member.startReady(), 12);
             assertThat(member.quoin("rewrite")).contains("the files have the keys [1]");
             member.stop();
+        });
+    }
+
+    @Test
+    void aMemberThatIsKilledWhileItTurnsEncryptionOnFinishesThatByItself() throws IOException {
+        Path keys = Files.writeString(directory.resolve("keys"), "current = none");
+        member.flags("--snapshot-count=5", "--encryption-key-file=" + keys);
+        KilledMember.write(member.startReady(), 0, 12);
+        Cluster.put(member, "secret", Rotating.SECRET);
+        assertThat(Rotating.inClear(member.data())).isNotEmpty();
+        List<KillPoints.Point> points = KillPoints.ofProcess(member.pid(), files, () -> {
+            Files.writeString(keys, "current = k1\nk1 = " + "A".repeat(43) + "=");
+            member.awaitLine("the data directory was rewritten");
+        });
+        member.stop();
+        member.alwaysEmbedded();
+        KilledMember.forEach("encryption", points, point -> {
+            point.restoreTo(files);
+            member.startReady();
+            Await.until("encrypted files", () -> member.quoin("status").contains("all files use the key k1"));
+            assertThat(member.print("get", "secret")).contains(Rotating.SECRET);
+            KilledMember.assertServes(member, 12);
+            member.stop();
+            assertThat(Rotating.inClear(member.data())).isEmpty();
         });
     }
 

@@ -34,6 +34,7 @@ final class RewriteTest {
             Cluster.put(member, "secret", Rotating.SECRET);
             assertThat(Rotating.inClear(member.data())).isNotEmpty();
             Path aside = Files.createFile(member.data().resolve("member/snap/db.imported"));
+            Path foreign = Files.createFile(member.data().resolve("member/snap/backup.db"));
 
             member.quoin("bundle", "install", jar("1"));
             assertThat(member.quoin("rewrite"))
@@ -43,6 +44,7 @@ final class RewriteTest {
                             "the files have the keys [1]",
                             aside + " was set aside");
             assertThat(Rotating.inClear(member.data())).isEmpty();
+            assertThat(foreign).exists();
 
             member.quoin("bundle", "update", Rotating.NAME, jar("21"));
             assertThat(member.quoin("rewrite")).contains("the files have the keys [2]");
