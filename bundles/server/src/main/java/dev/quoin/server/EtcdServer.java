@@ -106,6 +106,7 @@ final class EtcdServer implements AutoCloseable {
         MemberContext context = state.context(options, level, dependencies, headers, quota, loop(), peers);
         services =
                 new Services(context, state, txns, slow, peers.traffic(), booted, new MembershipEvents(this, observer));
+        peers.sender().afterReceipt(services.auth()::snapshotSent);
 
         RequestPipeline pipeline = services.pipeline();
         Integrity.State checked = new Integrity.State(

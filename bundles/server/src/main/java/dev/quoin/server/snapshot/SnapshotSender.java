@@ -56,6 +56,7 @@ public final class SnapshotSender implements AutoCloseable {
     private final RepeatedTransfers repeated;
     private @Nullable RaftLoop loop;
     private @Nullable Pinning pinning;
+    private volatile Runnable afterReceipt = () -> {};
 
     /** Pins the state at the applied index; the apply thread. */
     @FunctionalInterface
@@ -88,6 +89,11 @@ public final class SnapshotSender implements AutoCloseable {
     public void connect(RaftLoop raftLoop, Pinning state) {
         loop = raftLoop;
         pinning = state;
+    }
+
+    /** Sets a task that runs whenever a member has received a snapshot. It must not block. */
+    public void afterReceipt(Runnable task) {
+        afterReceipt = task;
     }
 
     /**
@@ -123,6 +129,9 @@ public final class SnapshotSender implements AutoCloseable {
                         .addKeyValue("retry-after", pauses.failed(receiver).toSeconds() + "s")
                         .log("a member cannot catch up until it has received a snapshot");
             }
+        }
+        if (received) {
+            afterReceipt.run();
         }
     }
 

@@ -23,24 +23,35 @@ import java.util.regex.Pattern;
  *
  * <p>The members learn of a logout from the log. As for a {@linkplain Sessions session}, the entry is etcd's {@code authenticate} for the
  * empty user name, which etcd and earlier releases apply as a failed login, and which changes no replicated state. Its {@code
- * simple_token} is {@code logout <SHA-256 of the token's core> <user>}.
+ * simple_token} is {@code logout <digests> <user>}, with the SHA-256 of each token's core, separated by commas.
  *
  * <p>Each member keeps them in {@link Bucket#LOCAL}, in one record for each user. A database image lacks that bucket, so a member
- * misses the logouts in a part of the log that an image has replaced.
+ * that has sent a snapshot proposes {@linkplain #entries all its logouts} again.
  */
 public final class Logouts {
     /** A user's further logouts push out its oldest ones, and never those of another user. */
     static final int PER_USER_MAX = 100;
 
-    private static final Pattern ENTRY = Pattern.compile("logout ([0-9a-f]{64}) (.+)", Pattern.DOTALL);
+    private static final Pattern ENTRY = Pattern.compile("logout ([0-9a-f,]+) (.+)", Pattern.DOTALL);
 
     /** Each set has the oldest digest first, and is never changed. */
     private final Map<String, Set<String>> digests = new ConcurrentHashMap<>();
 
     public static InternalRaftRequest.Builder entry(String user, String token) {
+        return entryOf(user, Set.of(digest(token)));
+    }
+
+    /** One entry for each user who has logged out. They change nothing on a member that knows these logouts. */
+    public List<InternalRaftRequest.Builder> entries() {
+        return digests.entrySet().stream()
+                .map(each -> entryOf(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private static InternalRaftRequest.Builder entryOf(String user, Set<String> ended) {
         return InternalRaftRequest.newBuilder()
                 .setAuthenticate(InternalAuthenticateRequest.newBuilder()
-                        .setSimpleToken("logout " + digest(token) + " " + user));
+                        .setSimpleToken("logout " + String.join(",", ended) + " " + user));
     }
 
     /** Remembers the logout of an entry, and returns whether the entry is one. */
@@ -49,7 +60,7 @@ public final class Logouts {
         if (!entry.getName().isEmpty() || !fields.matches()) {
             return false;
         }
-        add(fields.group(2), List.of(fields.group(1)));
+        add(fields.group(2), List.of(fields.group(1).split(",", -1)));
         write(txn, fields.group(2));
         return true;
     }

@@ -78,6 +78,10 @@ public final class Authorizer {
         return withdrawals;
     }
 
+    public Logouts logouts() {
+        return logouts;
+    }
+
     /** For a call that goes on after it has been permitted. */
     public Permit permit(Caller caller) {
         return new Permit(this, caller);

@@ -18,7 +18,7 @@ public final class AuthModule {
     private final Timer timer;
     private final AuthorizationFilter filter;
     private final AuthCalls service;
-    private final Logins logins;
+    private final LoginCalls logins;
 
     public AuthModule(MemberContext member, RequestPipeline pipeline, Authorizer authorizer) {
         this.authorizer = authorizer;
@@ -51,6 +51,11 @@ public final class AuthModule {
         if (authorizer.store().signsTokens()) {
             timer.every(KEY_RELOAD_MILLIS, filter::reloadKeys);
         }
+    }
+
+    /** Follows a snapshot that another member has received, which may lack the logouts. Any thread. */
+    public void snapshotSent() {
+        timer.now(logins::repeatLogouts);
     }
 
     /** Closes the thread pools that check passwords and tokens. */

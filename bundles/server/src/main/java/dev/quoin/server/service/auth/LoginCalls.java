@@ -38,6 +38,11 @@ final class LoginCalls implements Logins {
         });
     }
 
+    /** Tells the members of all logouts again. One that fails, as at a change of the leader, is proposed after the next snapshot. */
+    void repeatLogouts() {
+        authorizer.logouts().entries().forEach(entry -> proposals.propose(entry, outcome -> {}));
+    }
+
     @Override
     public void end(Caller caller, Reply<String> reply) {
         if (guard.refused(Guard.Action.ADMINISTER, reply)) {

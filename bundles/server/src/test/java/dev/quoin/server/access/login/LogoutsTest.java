@@ -83,6 +83,22 @@ class LogoutsTest {
         }
     }
 
+    @Test
+    void repeatedEntriesTellAnotherMemberOfAllLogouts() {
+        assertThat(logouts.entries()).isEmpty();
+        logOut("ann", JWT);
+        logOut("ann", SIMPLE);
+        logOut("bob smith", SIMPLE);
+        Logouts other = new Logouts();
+        StoreTxn txn = new MapStore().begin();
+        assertThat(logouts.entries()).hasSize(2).allMatch(entry -> other.apply(txn, entry.getAuthenticate()));
+
+        assertThat(other.contains("ann", JWT)).isTrue();
+        assertThat(other.contains("ann", SIMPLE)).isTrue();
+        assertThat(other.contains("bob smith", SIMPLE)).isTrue();
+        assertThat(other.contains("bob smith", JWT)).isFalse();
+    }
+
     private static Logouts startedOn(MapStore stored) throws IOException {
         Logouts started = new Logouts();
         started.load(stored, List.of("ann", "bob"));
