@@ -65,11 +65,11 @@ export function table(headings, rows, empty, style = headings.length > 2 && "sta
 
 /** Marks an element with a state of its own. `update` leaves it alone while its parent has one with that key. */
 export function kept(key, element) {
-  element.dataset.kept = key;
+  element.keptAs = key;
   return element;
 }
 
-const keyOf = (node) => node.dataset && node.dataset.kept;
+const keyOf = (node) => node.keptAs;
 
 /** The old node, changed to look and act like the next one, or else the next one. */
 function patched(old, next) {

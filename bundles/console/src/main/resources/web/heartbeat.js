@@ -9,7 +9,8 @@ export const SILENCE_MILLIS = 5000;
 
 /**
  * `revision` is that of the keys. `epoch` rises when every panel must be read again at once: after the user's own
- * action, a change of users or roles, and an outage.
+ * action, a change of users or roles, an outage, and a time in the background. What was read in an earlier epoch is not
+ * used again: the member may have been started on other data, which has the same revisions.
  */
 export const news = { revision: 0, epoch: 0 };
 
@@ -51,11 +52,12 @@ async function beat(onSession, onFailure) {
 
 /** Calls one of the two functions after each beat. */
 export async function followMember(onSession, onFailure) {
-  document.addEventListener("visibilitychange", () => wake());
-  document.addEventListener("action", () => {
+  const beginEpoch = () => {
     news.epoch++;
     wake();
-  });
+  };
+  document.addEventListener("visibilitychange", beginEpoch);
+  document.addEventListener("action", beginEpoch);
   for (;;) {
     const next = new Promise((resolve) => (wake = resolve));
     if (!document.hidden) await beat(onSession, onFailure);

@@ -1,6 +1,6 @@
 // The login of this tab. When it ends, the page is taken off the screen. It comes back, with its unsaved edit, only for
 // the same user.
-import { announceAction, ask, bad, failure, field, fill, h, input, muted } from "./dom.js";
+import { announceAction, ask, bad, button, failure, field, fill, h, input, muted, row } from "./dom.js";
 import { hasUnsavedEdit, mayDiscardEdit } from "./edits.js";
 import { send } from "./http.js";
 
@@ -24,7 +24,11 @@ export async function logIn(name, password) {
   const body = JSON.stringify({ name, password });
   const { token: given } = await (await send("../v3/auth/authenticate", { method: "POST", body })).json();
   // An authenticator may give another user than the name that was typed.
-  const { user } = await (await send("api/session", { token: given })).json();
+  const answer = await send("api/session", { token: given }).catch((error) => {
+    const hasEnded = error.status === 401 && given === password;
+    throw hasEnded ? new Error("A logout has ended this token. Get a new one from its issuer.") : error;
+  });
+  const { user } = await answer.json();
   const dropsEdit = pause && pause.user && pause.user !== user && hasHiddenEdit();
   if (dropsEdit && !(await ask("Discard edit", `This tab has an edit that ${pause.user} has not saved.`))) return;
   sessionStorage.setItem(TOKEN, given);
@@ -32,7 +36,7 @@ export async function logIn(name, password) {
   announceAction();
 }
 
-function showDialog(notice) {
+function showDialog(notice, cancel) {
   const name = input("user", { required: true, autocomplete: "username", value: pause.user });
   const password = input("password", { type: "password", autocomplete: "current-password" });
   const outcome = h("div", {}, notice, hasHiddenEdit() && muted("Your unsaved edit is kept."));
@@ -44,7 +48,7 @@ function showDialog(notice) {
   const dialog = h(
     "dialog",
     { "aria-label": "Log in", onclose: () => dialog.isConnected && dialog.showModal() },
-    h("form", { onsubmit }, h("h2", {}, "Log in"), fields, outcome, h("button", {}, "Log in")),
+    h("form", { onsubmit }, h("h2", {}, "Log in"), fields, outcome, row(h("button", {}, "Log in"), cancel)),
   );
   pause.dialog = dialog;
   document.body.append(dialog);
@@ -70,8 +74,18 @@ export function requireLogin(reason) {
   return pause.ended;
 }
 
+/** Lets the user of a client certificate log in as another. */
+export async function logInByPassword() {
+  if (!(await mayDiscardEdit(main)) || pause) return;
+  hidePage();
+  const cancel = button("Cancel", () => location.reload());
+  showDialog(muted(`Your client certificate names the user ${pause.user}.`), cancel);
+}
+
 /** Follows the member's acceptance of a token or a certificate. The user is empty while authentication is off. */
 export function accept(user) {
+  // A certificate does not take the place of the login that the dialog asks for.
+  if (pause && user && !token()) return;
   sessionStorage.setItem(USER, user);
   if (!pause || !pause.dialog) return;
   if (pause.user && user && pause.user !== user) {

@@ -10,7 +10,7 @@ import { hasUnsavedEdit, mayDiscardEdit } from "./edits.js";
 import { followMember } from "./heartbeat.js";
 import { keysPage } from "./keys/page.js";
 import { leasesPage } from "./leases/page.js";
-import { hasHiddenEdit, isPaused, logOut, token } from "./login.js";
+import { hasHiddenEdit, isPaused, logInByPassword, logOut, token } from "./login.js";
 import { readSession } from "./permissions.js";
 import { followReadiness } from "./readiness.js";
 import { currentView, href, subject } from "./routes.js";
@@ -63,7 +63,7 @@ async function navigate() {
 }
 
 async function onSession(described) {
-  if (checking) return;
+  if (checking || isPaused()) return;
   checking = true;
   await readSession(described);
   checking = false;
@@ -71,7 +71,7 @@ async function onSession(described) {
   update(
     document.getElementById("user"),
     session.auth ? `${session.user} ` : "Authentication is off",
-    session.auth && token() && button("Log out", logOut),
+    session.auth && (token() ? button("Log out", logOut) : button("Log in", logInByPassword)),
   );
   if (!shown || isForAnotherSession()) route();
   else if (shown.hash !== location.hash) navigate();

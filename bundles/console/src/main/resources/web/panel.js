@@ -1,7 +1,7 @@
 // A panel shows the present, or says that it cannot. Everything that shows the member's state is one.
 // It is read again after the user's own action, and when the heartbeat tells of another's change. Apart from the first,
-// it reads for at most a fifth of the time. When a read fails or is slow, the panel says so above what it last showed.
-// When the user has lost the right to read, it shows nothing else.
+// it reads for at most a fifth of the time. When a read fails, is slow or has to wait, the panel says so above what it
+// last showed. When the user has lost the right to read, it shows nothing else.
 import { action, bad, failure, h, kept, muted, update } from "./dom.js";
 import { news, SILENCE_MILLIS } from "./heartbeat.js";
 
@@ -10,6 +10,8 @@ const RETRY_MILLIS = 2000;
 // Each refusal is a line in the audit log.
 const REFUSED_RETRY_MILLIS = 30000;
 const REST_MILLIS_MAX = 20000;
+// Longer than the rest after a read that has waited for a member which does not answer.
+const BEHIND_MILLIS_MAX = 10000;
 
 /** The options of a panel of users and roles, whose changes begin a new epoch. */
 export const ON_ACCESS_CHANGE = { every: Infinity };
@@ -21,16 +23,23 @@ class Panel {
     this.content = h("div", {}, muted("Loading…"));
   }
 
+  isBehind() {
+    return this.every ? Date.now() - this.began >= this.every : this.revision !== news.revision;
+  }
+
   isDue() {
-    if (this.epoch !== news.epoch) return true;
-    const changed = this.every ? Date.now() - this.began >= this.every : this.revision !== news.revision;
-    return (changed || this.failed) && Date.now() >= this.restsUntil;
+    return this.epoch !== news.epoch || ((this.isBehind() || this.failed) && Date.now() >= this.restsUntil);
   }
 
   check() {
     if (!this.reading && this.isDue()) this.refresh();
-    else if (this.reading && this.drawn !== null && Date.now() - this.began > SILENCE_MILLIS)
-      this.mark(bad("Still reading. This may be out of date."));
+    else if (this.drawn !== null) this.markIfLate(Date.now() - this.began);
+  }
+
+  markIfLate(age) {
+    if (this.reading && age > SILENCE_MILLIS) this.mark(bad("Still reading. This may be out of date."));
+    else if (this.isBehind() && !this.failed && age > BEHIND_MILLIS_MAX)
+      this.mark(bad("Reading is slow. This may be out of date."));
   }
 
   mark(notice) {

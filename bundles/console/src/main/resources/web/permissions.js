@@ -2,6 +2,8 @@
 import { session, v3 } from "./api.js";
 import { prefixEnd, rangeOf } from "./bytes.js";
 
+const NO_SUCH_USER = /user name not found/;
+
 /** The roles of a user, each with its permissions. */
 export async function rolesOf(name) {
   const { roles = [] } = await v3("auth/user/get", { name });
@@ -29,7 +31,8 @@ let known = "";
 export async function readSession(described) {
   if (known === JSON.stringify(described)) return;
   const { auth, root, user } = described;
-  const roles = root ? [] : await rolesOf(user).catch(() => null);
+  // A client certificate may name a user who does not exist, or no longer.
+  const roles = root ? [] : await rolesOf(user).catch((error) => (NO_SUCH_USER.test(error.message) ? [] : null));
   Object.assign(session, { auth, root, user });
   if (!roles) return;
   const permissions = roles.flatMap((role) => role.permissions);

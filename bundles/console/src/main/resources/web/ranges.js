@@ -36,14 +36,3 @@ export async function* rangePages(prefix, fields, signal) {
     }
   }
 }
-
-/**
- * A key, if it exists, and this member's revision. The value is read only if the key is no longer the `known` version.
- * The read is serializable, so that a learner and a member without a leader answer it too.
- */
-export async function readKey(key, known) {
-  const request = { key: btoa(key), keys_only: Boolean(known), serializable: true };
-  const { kvs: [kv] = [], header } = await v3("kv/range", request);
-  if (known && kv && kv.mod_revision !== known.mod_revision) return readKey(key);
-  return { kv: kv && (known || kv), revision: Number(header.revision) };
-}

@@ -2,13 +2,17 @@
 // No password can be checked while authentication is off. So the user root is made anew with the one typed here,
 // and this tab logs in with it: nobody is locked out by a root whose password is forgotten, or that has none.
 import { session, v3 } from "../api.js";
+import { fromText } from "../bytes.js";
 import { action, ask, bad, card, DANGER, field, form, h, input, muted, row } from "../dom.js";
 import { logIn } from "../login.js";
 
 const ROOT = "root";
+// The member may refuse a longer one, and root would be deleted by then.
+const PASSWORD_BYTES_MAX = 72;
 
 async function turnOn(password, repeated) {
   if (password !== repeated) return bad("The two passwords differ.");
+  if (fromText(password).length > PASSWORD_BYTES_MAX) return bad(`A password has at most ${PASSWORD_BYTES_MAX} bytes.`);
   const [{ users = [] }, { roles = [] }] = await Promise.all([v3("auth/user/list"), v3("auth/role/list")]);
   const exists = users.includes(ROOT);
   const agreed = await ask(

@@ -25,15 +25,26 @@ export function checkName(name, members) {
 /** A member can listen only on an address. For a host name, it listens on all of its machine's. */
 const listenUrl = (url) => url.replace(/\/\/(?!localhost:|\[|[\d.]+:)[^/]+(:\d+)$/, "//0.0.0.0$1");
 const isSecure = (url) => url.startsWith("https:");
+const hasClientTls = (members) => members.some((member) => member.self && member.urls.some(isSecure));
+const allPeerUrls = (members) => members.flatMap((member) => member.peerUrls);
+
+/** Refuses URLs that do not go with the settings for TLS which the new member gets from this one. */
+export function checkSchemes(peerUrl, clientUrl, members) {
+  if (allPeerUrls(members).every((url) => isSecure(url) !== isSecure(peerUrl)))
+    throw new Error(
+      `Not added: write the peer URL with ${isSecure(peerUrl) ? "http" : "https"}, as the others have it.`,
+    );
+  if (isSecure(clientUrl) && !hasClientTls(members))
+    throw new Error("Not added: write the client URL with http, because this member has no TLS for clients.");
+}
 
 /** Port 2379 of the member's host, with TLS if this member has it. */
 function defaultClientUrl(member, members) {
-  const scheme = members.some((each) => each.self && each.urls.some(isSecure)) ? "https" : "http";
+  const scheme = hasClientTls(members) ? "https" : "http";
   return member.peerUrls[0].replace(/^\w+(:\/\/.*):\d+$/, `${scheme}$1:${CLIENT_PORT}`);
 }
 
-const clientUrlOf = (member, members) =>
-  (remembered()[member.id] || {}).clientUrl || defaultClientUrl(member, members);
+const clientUrlOf = (member, members) => (remembered()[member.id] || {}).clientUrl || defaultClientUrl(member, members);
 const address = (url) => url.replace(/^\w+:\/\//, "").replace(/^localhost:/, "127.0.0.1:");
 const isLoopback = (url) => /^(127\.[\d.]+|\[::1\]):/.test(address(url));
 
@@ -75,15 +86,15 @@ function startCommand(member, members, { always, clientTls, peerTls }) {
     "--initial-cluster-state=existing",
     ...always,
     ...(isSecure(clientUrl) ? clientTls : []),
-    ...(member.peerUrls.some(isSecure) ? peerTls : []),
+    ...(allPeerUrls(members).some(isSecure) ? peerTls : []),
   ];
   return h(
     "div",
     { class: "start" },
-    h("p", {}, `Start ${plannedName(member)} on its machine, with an empty data directory:`),
+    h("p", {}, `Start ${plannedName(member)} on its machine, with this member's bundles and an empty data directory:`),
     command("bin/etcd", flags),
-    flags.some((flag) => /-(file|key)=/.test(flag)) &&
-      muted("The paths are this member's. Put the files there first, with certificates for the new member's host."),
+    flags.some((flag) => /-(file|keys?|log)=/.test(flag)) &&
+      muted("The paths are this member's. Put the files there first. Certificates must be for the new member's host."),
   );
 }
 

@@ -4,7 +4,7 @@
 import { own, v3 } from "../api.js";
 import { hexId } from "../bytes.js";
 import { action, ask, bad, DANGER, field, form, good, h, input, plural, select } from "../dom.js";
-import { checkName, checkPorts, loopbackWarning, remember } from "./joining.js";
+import { checkName, checkPorts, checkSchemes, loopbackWarning, remember } from "./joining.js";
 import { nameOf } from "./members.js";
 
 const votersOf = (members) => members.filter((member) => !member.learner);
@@ -67,6 +67,7 @@ async function addMember({ name, url, clientUrl, learner }, members) {
   checkUrl("peer URL", url);
   if (clientUrl) checkUrl("client URL", clientUrl);
   checkName(name, members);
+  checkSchemes(url, clientUrl, members);
   checkPorts(url, clientUrl, members);
   const consequence = `This adds ${name} at ${url} as a ${learner ? "learner, which has no vote" : "voter"}.`;
   const quorum = quorumChange(members, [...members, { learner, down: true }]);

@@ -4,10 +4,10 @@ import { action, ask, button, DANGER, fill, good, h, kept, muted, row, size } fr
 import { mayDiscardEdit } from "../edits.js";
 import { panel } from "../panel.js";
 import { mayWrite, mayWriteSomewhere } from "../permissions.js";
-import { readKey } from "../ranges.js";
 import { changedHref, go, href } from "../routes.js";
 import { copyForm, editor, unlessChanged } from "./editor.js";
 import { historyPanel } from "./history.js";
+import { keyReader } from "./reader.js";
 import { valueView } from "./viewer.js";
 
 function summary(key, kv) {
@@ -17,7 +17,7 @@ function summary(key, kv) {
   const revisions = `created at revision ${kv.create_revision} · modified at ${kv.mod_revision}`;
   return [
     muted(`${size(bytes.length)} · version ${kv.version} · ${revisions}`, lease),
-    kept(kv.mod_revision, h("div", {}, valueView(key, bytes))),
+    kept(bytes, h("div", {}, valueView(key, bytes))),
   ];
 }
 
@@ -63,6 +63,7 @@ export function keyDetail(key) {
   const showHistory = (wanted) => {
     if (wanted !== past.hasChildNodes()) fill(past, wanted && historyPanel(key, outcome));
   };
-  const state = panel(async () => (await readKey(key, current)).kv, render);
+  const read = keyReader(key);
+  const state = panel(async () => (await read()).kv, render);
   return { elements: [h("h2", { class: "key" }, show(key)), state, outcome, work, past], showHistory };
 }

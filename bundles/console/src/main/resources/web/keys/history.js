@@ -5,19 +5,19 @@ import { brief, decode } from "../bytes.js";
 import { action, ask, folder, good, muted, row } from "../dom.js";
 import { listPanel } from "../panel.js";
 import { mayWrite } from "../permissions.js";
-import { readKey } from "../ranges.js";
 import { readChanges } from "../watch.js";
 import { diffView } from "./diff.js";
 import { replaceValue } from "./editor.js";
+import { keyReader } from "./reader.js";
 import { concealed, looksSecret } from "./viewer.js";
 
 const PAGE = 10;
 const OUT_OF_RANGE = 11;
 
-/** Reads the versions of a key, each of them once. */
+/** Reads the versions of a key, each of them once in an epoch. */
 class Versions {
   constructor(key) {
-    Object.assign(this, { key, current: undefined, earlier: new Map(), searched: 0, deletion: 0 });
+    Object.assign(this, { key, read: keyReader(key), current: undefined, epoch: -1 });
   }
 
   /** The version before a revision; null if that is compacted. */
@@ -41,7 +41,8 @@ class Versions {
 
   /** The newest first. An item has a `note`, or a version with the value `before` it. */
   async list(limit) {
-    const { kv: current, revision } = await readKey(this.key, this.current);
+    const { kv: current, revision, epoch } = await this.read();
+    if (epoch !== this.epoch) Object.assign(this, { epoch, earlier: new Map(), searched: 0, deletion: 0 });
     const [items, used] = [[], new Map()];
     const before = async (at) => used.set(at, await this.before(at)).get(at);
     const note = (text) => items.push({ name: text, note: text });
@@ -52,7 +53,7 @@ class Versions {
       const previous = kv.version === "1" ? undefined : await before(Number(kv.mod_revision));
       const isCurrent = kv === current;
       const { value } = previous === null ? kv : previous || {};
-      items.push({ name: `${kv.mod_revision} ${isCurrent}`, kv, before: value, isCurrent });
+      items.push({ name: `${kv.mod_revision} ${isCurrent} ${kv.value}`, kv, before: value, isCurrent });
       kv = previous;
     }
     if (kv === null) note("Earlier versions have been compacted.");

@@ -84,7 +84,7 @@ export function v2Key(path) {
     if (!node) return muted("This key does not exist.");
     return [
       muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
-      kept(node.modifiedIndex, h("div", {}, valueView(path, fromText(node.value || "")))),
+      kept(node.value || "", h("div", {}, valueView(path, fromText(node.value || "")))),
       row(
         button("Edit", edit),
         action("Delete", outcome, () => remove(node), DANGER),

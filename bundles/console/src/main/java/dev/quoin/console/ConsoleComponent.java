@@ -23,7 +23,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Puts the console on the client listeners. */
 @Component(
         service = HttpHandler.class,
-        configurationPid = {"dev.quoin.member" + SettingsCheck.EFFECTIVE, "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE
+        configurationPid = {
+            "dev.quoin.member" + SettingsCheck.EFFECTIVE,
+            "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE,
+            "dev.quoin.encryption"
         },
         property = {
             HttpHandler.PATHS + "=/console",

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,20 +16,26 @@ import org.jspecify.annotations.Nullable;
  */
 record SharedFlags(List<String> always, List<String> clientTls, List<String> peerTls) {
 
-    private static final String ALWAYS = "compatibility-level quota-backend-bytes auto-compaction-mode"
-            + " auto-compaction-retention auth-token oidc-issuers authenticator-allow-root peer-ca-key-file enable-v2"
-            + " enable-console";
-    private static final String CLIENT_TLS =
-            "auto-tls cert-file key-file trusted-ca-file client-cert-auth client-crl-file"
-                    + " client-cert-allowed-cn client-cert-allowed-hostname";
-    private static final String PEER_TLS = "peer-auto-tls peer-cert-file peer-key-file peer-client-cert-file"
-            + " peer-client-key-file peer-trusted-ca-file peer-client-cert-auth peer-crl-file peer-cert-allowed-cn"
-            + " peer-cert-allowed-hostname peer-skip-client-san-verification";
+    // Each flag has its default after an equals sign, unless that is empty or false. The retention is among the
+    // settings only if it was
+    // given, and even 0 then replaces the default of the store.
+    private static final String ALWAYS = """
+            compatibility-level heartbeat-interval=100 election-timeout=1000 max-learners=1
+            quota-backend-bytes=0 max-request-bytes=1572864 max-txn-ops=128 auto-compaction-mode=periodic auto-compaction-retention
+            auth-token=simple auth-token-ttl=300 bcrypt-cost=10 auth-audit-log oidc-issuers authenticator-allow-root
+            encryption-key-file peer-ca-key-file cipher-suites tls-min-version=TLS1.2 tls-max-version cors
+            required-filters deploy-public-keys deploy-cluster-name deploy-optional enable-v2 v2-quota-bytes=0 enable-console
+            """;
+    private static final String CLIENT_TLS = """
+            auto-tls cert-file key-file trusted-ca-file client-cert-auth client-crl-file client-cert-allowed-cn
+            client-cert-allowed-hostname
+            """;
+    private static final String PEER_TLS = """
+            peer-auto-tls peer-cert-file peer-key-file peer-client-cert-file peer-client-key-file peer-trusted-ca-file
+            peer-client-cert-auth peer-crl-file peer-cert-allowed-cn peer-cert-allowed-hostname peer-skip-client-san-verification
+            """;
 
-    /** The defaults of all these flags. */
-    private static final Set<String> DEFAULTS = Set.of("", "0", "false", "simple", "periodic");
-
-    /** @param settings the effective configurations of the member and its endpoint */
+    /** @param settings the configurations of the member, its endpoint and its encryption */
     static SharedFlags of(Map<String, ?> settings) {
         return new SharedFlags(flags(ALWAYS, settings), flags(CLIENT_TLS, settings), flags(PEER_TLS, settings));
     }
@@ -39,11 +44,12 @@ record SharedFlags(List<String> always, List<String> clientTls, List<String> pee
         return Response.json(200, Map.of("always", always, "clientTls", clientTls, "peerTls", peerTls));
     }
 
-    private static List<String> flags(String names, Map<String, ?> settings) {
+    private static List<String> flags(String table, Map<String, ?> settings) {
         List<String> flags = new ArrayList<>();
-        for (String name : names.split(" ", -1)) {
+        for (String entry : table.strip().split("\\s+", -1)) {
+            String name = entry.split("=", 2)[0];
             String value = text(settings.get(name));
-            if (!DEFAULTS.contains(value)) {
+            if (!value.isEmpty() && !value.equals("false") && !entry.equals(name + "=" + value)) {
                 flags.add("--" + name + (value.equals("true") ? "" : "=" + value));
             }
         }

@@ -131,6 +131,48 @@ final class ConsolePresentTest extends ConsoleFixture {
     }
 
     @Test
+    void showsNewDataThatHasTheRevisionsOfTheFormer() throws Exception {
+        try (Server seeded = newMember("seeded").startReady()) {
+            ConsoleData own = new ConsoleData(seeded);
+            own.put("/seed", "former first");
+            own.put("/seed", "former second");
+            browser.open(seeded.endpoint() + "/console/#keys?key=/seed&history=yes");
+            browser.awaitText("#value", "former second");
+            browser.clickOn("#history li:nth-child(2) summary");
+            browser.awaitText("#history", "former first");
+            browser.hide(true);
+            seeded.stop();
+            seeded.wipe();
+            seeded.startReady();
+            own.put("/seed", "fresh first");
+            own.put("/seed", "fresh second");
+            browser.hide(false);
+            browser.awaitText("#value", "fresh second");
+            browser.awaitNoText("#history", "former");
+            browser.clickOn("#history li:nth-child(2) summary");
+            browser.awaitText("#history", "fresh first");
+        }
+    }
+
+    @Test
+    void marksAPanelThatRestsAfterASlowRead() throws Exception {
+        data.put("/slow", "first");
+        visit("keys?key=/slow");
+        browser.awaitText("#value", "first");
+        browser.script("""
+                const direct = fetch;
+                const delay = (url) => new Promise((resolve) => setTimeout(resolve, url.endsWith('/range') ? 2000 : 0));
+                window.fetch = (url, options) => delay(url).then(() => direct(url, options));
+                """);
+        data.put("/slow", "second");
+        browser.awaitText("#value", "second");
+        data.put("/slow", "third");
+        browser.awaitText("#detail", "second", "Reading is slow. This may be out of date.");
+        browser.awaitText("#value", "third");
+        browser.awaitNoText("#detail", "out of date");
+    }
+
+    @Test
     void sevenVisibleWindowsFollowAKeyAndAWatchOverSixConnections() throws Exception {
         data.put("/shared", "first");
         String view = "keys?key=/shared&watch=yes";

@@ -13,6 +13,7 @@ import dev.quoin.itests.support.tls.TestCertificate;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,8 @@ final class ConsoleSessionTest extends ConsoleFixture {
 
     @Override
     void configure(Server server) throws Exception {
-        server.flags("--enable-v2");
+        // The test's own token is not used while the tests with other members run.
+        server.flags("--enable-v2", "--auth-token-ttl=3600");
         authority = TestCertificate.authority("root").selfSigned();
         Browser.installCertificate(
                 directory, TestCertificate.leaf().subject("CN=reader").by(authority));
@@ -58,6 +60,9 @@ final class ConsoleSessionTest extends ConsoleFixture {
         browser.click("ann");
         browser.type("role", "reader" + ENTER);
         browser.awaitText("main", "Revoke role");
+        browser.type("root-password", "x".repeat(73));
+        browser.type("root-password-again", "x".repeat(73) + ENTER);
+        browser.awaitText("main", "A password has at most 72 bytes.");
         browser.type("root-password", "secret");
         browser.type("root-password-again", "secert" + ENTER);
         browser.awaitText("main", "The two passwords differ.");
@@ -200,8 +205,8 @@ final class ConsoleSessionTest extends ConsoleFixture {
             own.logIn();
             signing.awaitLine("fetched the keys of an OIDC issuer");
             List<String> ended = new ArrayList<>();
-            for (var login :
-                    Map.of("reader", "secret", "alice", issuer.token("alice")).entrySet()) {
+            String issued = issuer.token("alice");
+            for (var login : Map.of("reader", "secret", "alice", issued).entrySet()) {
                 logIn(secure + "/console/#keys?key=/app/key", login.getKey(), login.getValue());
                 own.put("/app/key", "for " + login.getKey());
                 browser.awaitText("#value", "for " + login.getKey());
@@ -214,6 +219,8 @@ final class ConsoleSessionTest extends ConsoleFixture {
                 ended.add(token);
             }
 
+            browser.logIn("alice", issued);
+            browser.awaitText("dialog", "A logout has ended this token.");
             browser.logIn("root", "secret");
             browser.awaitText("#value", "for ");
             String kept = token();
@@ -252,7 +259,37 @@ final class ConsoleSessionTest extends ConsoleFixture {
             browser.click("Cluster");
             browser.awaitText("#health", "--cert-file");
             assertThat(browser.text("body")).doesNotContain("Healthy.", "Log out");
+
+            logsInByAPasswordBesideTheCertificate(checking, its, secure);
         }
+    }
+
+    private void logsInByAPasswordBesideTheCertificate(Server checking, ConsoleData its, String secure)
+            throws Exception {
+        browser.open(secure + "/console/#space?measure=yes");
+        browser.awaitText("#usage", "/app/");
+        its.v3("auth/user/delete", Map.of("name", "reader"));
+        browser.awaitNoText("#usage", "/app/");
+
+        browser.open(secure + "/console/#keys?key=/app/key");
+        browser.awaitText("#detail", "Refused");
+        browser.click("Log in");
+        browser.awaitText("dialog", "Your client certificate names the user reader.");
+        browser.screenshot("certificate");
+        browser.logIn("root", "secret");
+        browser.awaitText("#user", "root");
+        browser.click("Edit");
+        browser.type("value", "draft of root");
+
+        Http.send("POST", checking.endpoint() + "/console/api/logout", "", "Authorization", token());
+        browser.awaitText("dialog", "Your unsaved edit is kept.");
+        // The member accepts the certificate at each heartbeat, which must not end the dialog.
+        patiently()
+                .during(Duration.ofSeconds(3))
+                .until(() -> browser.text("dialog").contains("is kept"));
+        browser.logIn("root", "secret");
+        browser.click("Save");
+        browser.awaitText("#value", "draft of root");
     }
 
     /** With a role of the same name, which has a permission on {@code /app/}. */

@@ -1,5 +1,6 @@
 package dev.quoin.compat.cluster;
 
+import static com.google.gson.JsonParser.parseString;
 import static dev.quoin.compat.cluster.Browser.ENTER;
 import static dev.quoin.compat.cluster.Browser.patiently;
 import static dev.quoin.compat.cluster.ConsoleData.base64;
@@ -28,8 +29,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class ConsoleTasksTest extends ConsoleFixture {
 
     @Override
-    void configure(Server server) {
-        server.flags("--quota-backend-bytes=" + (4 << 20));
+    void configure(Server server) throws IOException {
+        Path keys = Files.writeString(directory.resolve("the keys"), "current = k1\nk1 = " + base64("k".repeat(32)));
+        server.flags("--quota-backend-bytes=" + (4 << 20), "--auto-compaction-retention=0")
+                .flags("--encryption-key-file=" + keys);
     }
 
     @Test
@@ -87,11 +90,15 @@ final class ConsoleTasksTest extends ConsoleFixture {
         browser.click("Add a member");
         browser.type("member-name", "m2");
         browser.type("peer-url", "https://far.test:2380" + ENTER);
+        browser.awaitText("#outcome", "write the peer URL with http,");
+        browser.type("peer-url", "http://far.test:2380" + ENTER);
         browser.awaitText("dialog", "Another machine cannot reach m1");
         browser.click("Cancel");
         browser.type("peer-url", "http://127.0.0.1:" + Ports.free());
         browser.type("client-url", "http://localhost:" + member.clientPort() + ENTER);
         browser.awaitText("#outcome", "m1 uses 127.0.0.1:" + member.clientPort(), "Type a client URL");
+        browser.type("client-url", clientUrl.replace("http:", "https:") + ENTER);
+        browser.awaitText("#outcome", "this member has no TLS for clients");
         browser.type("client-url", clientUrl);
         browser.type("member-name", "m1" + ENTER);
         browser.awaitText("#outcome", "has a member m1 already");
@@ -103,13 +110,17 @@ final class ConsoleTasksTest extends ConsoleFixture {
         browser.click("Add");
         browser.awaitText("#outcome", "has a member m2 already");
         browser.reload();
-        browser.awaitText(".start pre", "--name=m2", "--quota-backend-bytes=4194304");
+        browser.awaitText(".start pre", "--name=m2", "--quota-backend-bytes=4194304", "--auto-compaction-retention=0");
+        assertThat(browser.text(".start pre")).doesNotContain("--election-timeout", "--max-", "--tls-", "--auth-");
         browser.screenshot("learner");
 
         try (Program learner = run(browser.text(".start pre"))) {
             learner.await("its console", () -> Http.succeeds(clientUrl + "/console/api/session"));
             browser.open(clientUrl + "/console/#keys?key=/kept");
             browser.awaitText("#value", "yes");
+            String flags = Http.get(clientUrl + "/console/api/flags");
+            assertThat(flags).contains("--encryption-key-file");
+            assertThat(parseString(flags)).isEqualTo(parseString(member.page("/console/api/flags")));
             for (String page : List.of("Leases", "Access", "Cluster")) {
                 browser.click(page);
                 browser.awaitText("nav [aria-current]", page);
