@@ -73,7 +73,7 @@ public record Content(
         if (!pid.matches("[\\w.$-]{1,200}(~" + NAME + ")?")) {
             throw new DeployException("the configuration name \"" + pid + "\" is neither a PID nor FACTORY~NAME;"
                     + " write a name such as com.example.web or com.example.pool~orders");
-        } else if (pid.matches("dev\\.quoin\\.(member|endpoint|log|proxy|deploy)([.~].*)?")) {
+        } else if (pid.matches("dev\\.quoin\\.(member|endpoint|log|proxy|deploy|encryption)([.~].*)?")) {
             throw new DeployException(
                     "the configuration " + pid + " cannot be deployed; set it with each member's flags");
         } else if (properties.values().stream()

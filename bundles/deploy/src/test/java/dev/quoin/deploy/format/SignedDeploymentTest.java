@@ -48,6 +48,7 @@ final class SignedDeploymentTest {
     void refusesToChangeTheRuntimeOrTheMembersFlags() {
         requireRefusal(bundles(jar("org.apache.felix.scr", HASH, 1)), "part of the OSGi runtime");
         requireRefusal(configuration("dev.quoin.member", "v"), "cannot be deployed");
+        requireRefusal(configuration("dev.quoin.encryption", "v"), "cannot be deployed");
         requireRefusal(configuration("dev.quoin.endpoint~open", "v"), "cannot be deployed");
     }
 
