@@ -22,6 +22,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 class AuditFile implements AuditLog, AutoCloseable {
     static final int QUEUED_MAX = 20_000;
-    static final long QUEUED_BYTES_MAX = MemoryShare.AUDIT_RECORDS.bytes();
+    static final LongSupplier QUEUED_BYTES_MAX = MemoryShare.AUDIT_RECORDS.limit();
     static final int FIELD_CHARS_MAX = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
@@ -87,7 +88,7 @@ class AuditFile implements AuditLog, AutoCloseable {
     @Override
     public void add(String user, String subject, String action, String target, String error) {
         Event event = new Event(clock.wallMillis(), cut(user), cut(subject), cut(action), cut(target), cut(error));
-        if (queuedBytes.addAndGet(event.bytes()) > QUEUED_BYTES_MAX || !queue.offer(event)) {
+        if (queuedBytes.addAndGet(event.bytes()) > QUEUED_BYTES_MAX.getAsLong() || !queue.offer(event)) {
             queuedBytes.addAndGet(-event.bytes());
             lost.incrementAndGet();
         }

@@ -74,7 +74,7 @@ class AuditFileTest {
     void longRecordsFillTheShareOfTheHeapAndFreeItWhenTheyAreWritten() throws Exception {
         Path file = directory.resolve("audit.log");
         String field = "k".repeat(AuditFile.FIELD_CHARS_MAX);
-        long fitting = AuditFile.QUEUED_BYTES_MAX / (128 + 5 * field.length());
+        long fitting = AuditFile.QUEUED_BYTES_MAX.getAsLong() / (128 + 5 * field.length());
         try (AuditFile log = new AuditFile(file, new ManualClock())) {
             for (long i = 0; i < fitting + 3; i++) {
                 log.add(field, field, field, field, field);

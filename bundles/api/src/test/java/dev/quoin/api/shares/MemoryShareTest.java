@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.shares.MemoryShare.Place;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class MemoryShareTest {
@@ -22,6 +23,38 @@ class MemoryShareTest {
         long common = sum(Place.HEAP, USABLE_HEAP);
         assertThat(common + sum(Place.XODUS, USABLE_HEAP)).isLessThan(USABLE_HEAP);
         assertThat(common + sum(Place.MVSTORE, USABLE_HEAP)).isLessThan(USABLE_HEAP);
+    }
+
+    @Test
+    void allSharesFitEveryLargerHeapBesideAStateOfAnySize() {
+        for (long heap = USABLE_HEAP; heap < 20_000 * MIB; heap += heap / 100) {
+            for (int tenths = 0; tenths <= 10; tenths++) {
+                long state = MemoryShare.STATE.bytesOf(heap) / 10 * tenths;
+                long engine = Math.max(sum(Place.XODUS, heap, state), sum(Place.MVSTORE, heap, state));
+                assertThat(sum(Place.HEAP, heap, state) + engine)
+                        .as("a heap of %d MiB with a state of %d MiB", heap / MIB, state / MIB)
+                        .isLessThanOrEqualTo(heap);
+                assertThat(MemoryShare.PEER_QUEUE.bytesOf(heap, state))
+                        .isGreaterThan(MemoryShare.PEER_WINDOW.bytesOf(heap) + MemoryShare.LARGEST_ENTRY_BYTES);
+            }
+        }
+    }
+
+    @Test
+    void theQueuesOfALargeMemberKeepTheirSizesWhileItsKeysLeaveRoom() {
+        long heap = 4_096 * MIB;
+        long half = MemoryShare.STATE.bytesOf(heap) / 2;
+        assertThat(MemoryShare.LOG.bytesOf(heap, half)).isEqualTo(MemoryShare.LOG.bytesOf(heap));
+        assertThat(MemoryShare.LOG.bytesOf(heap, 2 * half)).isBetween(64 * MIB, MemoryShare.LOG.bytesOf(heap) / 2);
+    }
+
+    @Test
+    void aQueueFollowsTheStateInBothDirections() {
+        LongSupplier limit = MemoryShare.LOG.limit();
+        MemoryShare.setStateBytes(Runtime.getRuntime().maxMemory());
+        assertThat(limit.getAsLong()).isEqualTo(MemoryShare.LOG.bytesOf(HEAP));
+        MemoryShare.setStateBytes(0);
+        assertThat(limit.getAsLong()).isGreaterThan(MemoryShare.LOG.bytesOf(HEAP));
     }
 
     @Test
@@ -63,6 +96,13 @@ class MemoryShareTest {
         assertThat(MemoryShare.LOG_CACHE.bytesOf(heap)).isEqualTo(8 * MIB);
         assertThat(MemoryShare.CLIENTS.bytesOf(heap)).isEqualTo(384 * MIB);
         assertThat(MemoryShare.CONNECTIONS.bytesOf(heap)).isEqualTo(576 * MIB);
+    }
+
+    private static long sum(Place place, long heap, long state) {
+        return Arrays.stream(MemoryShare.values())
+                .filter(share -> share.place() == place)
+                .mapToLong(share -> share.bytesOf(heap, state))
+                .sum();
     }
 
     private static long sum(Place place, long memory) {

@@ -3,6 +3,7 @@ package dev.quoin.backend.mvstore;
 import dev.quoin.api.shares.MemoryShare;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.h2.mvstore.MVStore;
 
 /**
@@ -25,6 +26,8 @@ final class Housekeeping {
     private static final int STEP_BYTES_MAX = (int) (MemoryShare.MVSTORE_REWRITING.bytes() / 2);
 
     private static final int STEP_BYTES_MIN = Math.min(4 << 20, STEP_BYTES_MAX);
+
+    private static final LongSupplier HEAP_BYTES_MAX = MemoryShare.MVSTORE_REWRITING.limit();
 
     /** A smaller file is left as it is. */
     private static final long FILE_BYTES_MIN = 16 << 20;
@@ -64,8 +67,8 @@ final class Housekeeping {
     boolean step(long oldestPinned) {
         long due = 2 * (file.bytesWritten() - writtenAtStep);
         look(due >= STEP_BYTES_MIN);
-        boolean rewritten =
-                isDue(oldestPinned) && rewrite((int) Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, due)));
+        boolean rewritten = isDue(oldestPinned)
+                && rewrite((int) Math.min(HEAP_BYTES_MAX.getAsLong() / 2, Math.max(STEP_BYTES_MIN, due)));
         writtenAtStep = file.bytesWritten();
         return rewritten;
     }

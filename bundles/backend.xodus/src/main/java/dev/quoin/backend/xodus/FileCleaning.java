@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ExodusException;
@@ -29,7 +30,7 @@ import jetbrains.exodus.io.RemoveBlockType;
 final class FileCleaning {
 
     /** The heap for one transaction. A file of large values may take several. */
-    private static final long HEAP_BYTES_MAX = MemoryShare.XODUS_CLEANING.bytes();
+    private static final LongSupplier HEAP_BYTES_MAX = MemoryShare.XODUS_CLEANING.limit();
 
     private final EnvironmentImpl environment;
     private final UtilizationProfile utilization;
@@ -77,13 +78,13 @@ final class FileCleaning {
 
     /** Returns false if it has to be tried again. It commits at least once, for Xodus's own records. */
     private boolean empty(long file) {
-        List<LiveRecords.Node> nodes = live.find(file, HEAP_BYTES_MAX);
+        List<LiveRecords.Node> nodes = live.find(file, HEAP_BYTES_MAX.getAsLong());
         while (rewrite(nodes)) {
             if (nodes.isEmpty()) {
                 return true;
             }
             long rewritten = nodes.get(0).address();
-            nodes = live.find(file, HEAP_BYTES_MAX);
+            nodes = live.find(file, HEAP_BYTES_MAX.getAsLong());
             if (nodes.isEmpty()) {
                 return true;
             }

@@ -101,7 +101,7 @@ public final class BatchQueue {
     }
 
     private boolean hasRoom() {
-        return !spilling && sealed.size() < Batching.PENDING_BATCHES_MAX && sealedBytes < Batching.PENDING_BYTES_MAX;
+        return !spilling && sealed.size() < Batching.PENDING_BATCHES_MAX && sealedBytes < Batching.pendingBytesMax();
     }
 
     /** Seals the appended records of the open batch, and returns the buffer in which the open transaction continues. */

@@ -2,6 +2,7 @@ package dev.quoin.backend.buffer;
 
 import dev.quoin.api.shares.MemoryShare;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * When a batch is sealed and sent to the engine.
@@ -15,11 +16,10 @@ public record Batching(long intervalNanos, long smallIntervalNanos, int operatio
     /** Maximum sealed batches that the engine has not applied; at this number new transactions wait. */
     public static final int PENDING_BATCHES_MAX = 4;
 
-    /** They also wait at this size of the sealed batches. The rest of the share is for the transaction that is admitted last. */
-    static final long PENDING_BYTES_MAX = MemoryShare.BATCHES.bytes() - MemoryShare.LARGEST_ENTRY_BYTES;
+    private static final LongSupplier SHARE = MemoryShare.BATCHES.limit();
 
-    /** Bytes in a batch at which it is sealed too, so that large values do not pile up on the heap. */
-    static final long BYTES_MAX = PENDING_BYTES_MAX / PENDING_BATCHES_MAX;
+    /** The greatest size at which a batch is sealed, so that large values do not pile up on the heap. It is less while the share is. */
+    static final long BYTES_MAX = (MemoryShare.BATCHES.bytes() - MemoryShare.LARGEST_ENTRY_BYTES) / PENDING_BATCHES_MAX;
 
     /**
      * The store's sizes, and with them the quota, lag by a batch that waits. So a batch is small if it is below one of etcd's pages, which
@@ -36,6 +36,11 @@ public record Batching(long intervalNanos, long smallIntervalNanos, int operatio
 
     public static final int DEFAULT_OPERATIONS = 10_000;
 
+    /** New transactions also wait at this size of the sealed batches. The rest of the share is for the one that is admitted last. */
+    static long pendingBytesMax() {
+        return SHARE.getAsLong() - MemoryShare.LARGEST_ENTRY_BYTES;
+    }
+
     /** From the flags, where 0 stands for the default. So does a negative value, which etcd accepts too. */
     public static Batching of(long intervalMillis, int operations) {
         return new Batching(
@@ -51,6 +56,6 @@ public record Batching(long intervalNanos, long smallIntervalNanos, int operatio
     }
 
     public boolean full(WriteBuffer buffer) {
-        return buffer.operations() >= operationsMax || buffer.bytes() >= BYTES_MAX;
+        return buffer.operations() >= operationsMax || buffer.bytes() >= pendingBytesMax() / PENDING_BATCHES_MAX;
     }
 }

@@ -52,7 +52,7 @@ final class Copier {
         this.name = marker.directory();
         this.changeover = new Changeover(dependencies, marker);
         StoreDirectory directory = dependencies.directory();
-        this.tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX);
+        this.tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX.getAsLong());
     }
 
     void run(Migration.Trial trial) throws BackendException {

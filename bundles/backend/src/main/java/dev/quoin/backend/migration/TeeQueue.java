@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TeeQueue implements AutoCloseable {
 
-    static final long MEMORY_BYTES_MAX = MemoryShare.BATCHES_FOR_COPY.bytes();
+    static final LongSupplier MEMORY_BYTES_MAX = MemoryShare.BATCHES_FOR_COPY.limit();
 
     /** The file is synced in pieces, or the kernel would write it back all at once and stall the WAL. */
     static final long UNSYNCED_BYTES_MIN = 256L << 10;

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,7 @@ final class BodyStream extends InputStream {
      * The queue's bound: more than arrives during one sync of the received file, so that a sync does not stall the
      * sender.
      */
-    private static final long WAITING_BYTES_MAX = MemoryShare.SNAPSHOT_PARTS.bytes();
-
-    private static final long WAITING_BYTES_LOW = WAITING_BYTES_MAX / 2;
+    private static final LongSupplier WAITING_BYTES_MAX = MemoryShare.SNAPSHOT_PARTS.limit();
 
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
     private long waitingBytes;
@@ -39,7 +38,7 @@ final class BodyStream extends InputStream {
         waiting.add(ByteBuffer.wrap(part));
         waitingBytes += part.length;
         notifyAll();
-        if (waitingBytes < WAITING_BYTES_MAX) {
+        if (waitingBytes < WAITING_BYTES_MAX.getAsLong()) {
             return true;
         }
         resume = next;
@@ -111,7 +110,7 @@ final class BodyStream extends InputStream {
             }
             part = waiting.poll();
             waitingBytes -= part == null ? 0 : part.remaining();
-            if (waitingBytes <= WAITING_BYTES_LOW) {
+            if (waitingBytes <= WAITING_BYTES_MAX.getAsLong() / 2) {
                 go = resume;
                 resume = null;
             }

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ public final class Pipeline {
     private static final int WAITING_MAX = 64;
 
     /** For the entries that wait or are being sent. The queue of the stream is empty meanwhile. */
-    private static final long ENTRY_BYTES_MAX = MemoryShare.PEER_QUEUE.bytes();
+    private static final LongSupplier ENTRY_BYTES_MAX = MemoryShare.PEER_QUEUE.limit();
 
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
     /** 1 Mbit/s: a request is given the time that its body takes at this rate. */
@@ -76,7 +77,7 @@ public final class Pipeline {
             }
             long bytes = entryBytes(message);
             if (waiting.size() == WAITING_MAX
-                    || (bytes > 0 && entryBytes > 0 && entryBytes + bytes > ENTRY_BYTES_MAX)) {
+                    || (bytes > 0 && entryBytes > 0 && entryBytes + bytes > ENTRY_BYTES_MAX.getAsLong())) {
                 return false;
             }
             entryBytes += bytes;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ public final class StreamWriter {
      * More than a leader has in flight to a follower, because an overflow on a slow link would make it send all of that again.
      * Messages without entries, such as heartbeats and votes, are limited only in number.
      */
-    private static final long BYTES_WAITING_MAX = MemoryShare.PEER_QUEUE.bytes();
+    private static final LongSupplier BYTES_WAITING_MAX = MemoryShare.PEER_QUEUE.limit();
 
     /** A message of any size is taken while no more than this part of the limit waits. */
     private static final int SMALL_PART = 16;
@@ -102,10 +103,11 @@ public final class StreamWriter {
             if (last != null && Outgoing.sameAppend(message.message(), last.message())) {
                 return Offer.TAKEN;
             }
+            long bytesMax = BYTES_WAITING_MAX.getAsLong();
             boolean full = queue.size() >= MESSAGES_WAITING_MAX
                     || (!message.message().entries().isEmpty()
-                            && queuedBytes > BYTES_WAITING_MAX / SMALL_PART
-                            && queuedBytes + message.bytes() > BYTES_WAITING_MAX);
+                            && queuedBytes > bytesMax / SMALL_PART
+                            && queuedBytes + message.bytes() > bytesMax);
             if (full) {
                 return Offer.FULL;
             }

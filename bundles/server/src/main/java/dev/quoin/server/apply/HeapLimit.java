@@ -125,7 +125,8 @@ public final class HeapLimit {
         return Math.max(0, limitBytes / 2 - usedBytes());
     }
 
-    private long usedBytes() {
+    /** Returns the heap that the state takes now, with its reserves. */
+    public long usedBytes() {
         MvccStore keyValues = dependencies.keyValues().get();
         long engine = dependencies.engineBytes().getAsLong();
         return keyValues.heapBytes()

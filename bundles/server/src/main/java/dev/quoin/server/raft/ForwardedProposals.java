@@ -6,7 +6,6 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
-import dev.quoin.api.shares.MemoryShare;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ final class ForwardedProposals {
     private final LogRoom room;
     private final long heldTicksMax;
     private final MessageRoom shared;
-    private final MessageRoom reserve = new MessageRoom(MemoryShare.SMALL_MESSAGES.bytes() / 2);
+    private final MessageRoom reserve = MessageRoom.reserve();
 
     /** In the order of their arrival, each with the room that it takes. */
     private final Map<Held, MessageRoom> held = new LinkedHashMap<>();

@@ -63,7 +63,8 @@ public final class LogReplay {
         SnapshotMetadata base = new SnapshotMetadata(snapshot.confState(), snapshot.index() + count, term);
         List<Entry> rest = entries.subList(count, entries.size());
         List<Entry> uncommitted = entries.subList(committedCount, entries.size());
-        if (uncommitted.stream().mapToLong(LogReplay::bytes).sum() < source.unappliedBytesMax()) {
+        if (uncommitted.stream().mapToLong(LogReplay::bytes).sum()
+                < source.unappliedBytesMax().getAsLong()) {
             return new RaftStart(hardState, base, List.copyOf(rest), base.index(), acknowledged);
         }
         source.uncommitted().takeAtStart(uncommitted);

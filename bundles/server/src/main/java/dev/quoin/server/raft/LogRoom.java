@@ -31,8 +31,7 @@ final class LogRoom {
 
     private final Raft raft;
     private final long id;
-    private final long share;
-    private final long reserve;
+    private final LongSupplier share;
     private final LongSupplier held;
     private final Queue<Waiter> small = new ArrayDeque<>();
     private final Queue<Waiter> large = new ArrayDeque<>();
@@ -42,11 +41,10 @@ final class LogRoom {
     private long overdraft;
 
     /** @param held the bytes of the log's unapplied end */
-    LogRoom(Raft raft, long id, long share, LongSupplier held) {
+    LogRoom(Raft raft, long id, LongSupplier share, LongSupplier held) {
         this.raft = raft;
         this.id = id;
         this.share = share;
-        this.reserve = share / RESERVE_PART;
         this.held = held;
     }
 
@@ -80,8 +78,8 @@ final class LogRoom {
 
     /** Proposes an entry that the cluster needs ahead of all that wait; false if it did not get into the log. */
     boolean proposeEssential(byte[] data) {
-        boolean overdraws = raft.leader() == id && !fitsLog(data.length, share);
-        if (overdraws && overdraft > reserve) {
+        boolean overdraws = raft.leader() == id && !fitsLog(data.length, 0);
+        if (overdraws && overdraft > reserve()) {
             return false;
         }
         try {
@@ -142,22 +140,27 @@ final class LogRoom {
     }
 
     private boolean isSmall(long bytes) {
-        return bytes <= Math.min(SMALL_ENTRY_BYTES, reserve);
+        return bytes <= Math.min(SMALL_ENTRY_BYTES, reserve());
     }
 
     private boolean fits(long bytes) {
         if (raft.leader() == id) {
-            return fitsLog(bytes, isSmall(bytes) ? share : share - reserve);
+            return fitsLog(bytes, isSmall(bytes) ? 0 : reserve());
         }
         return isSmall(bytes) || fitsForwarded(bytes);
     }
 
-    private boolean fitsLog(long bytes, long limit) {
+    private long reserve() {
+        return share.getAsLong() / RESERVE_PART;
+    }
+
+    private boolean fitsLog(long bytes, long leftFree) {
         long now = held.getAsLong();
-        if (now <= share) {
+        long limit = share.getAsLong();
+        if (now <= limit) {
             overdraft = 0;
         }
-        return now + bytes + EntryBlocks.ENTRY_OVERHEAD_BYTES <= limit || now <= reserve;
+        return now + bytes + EntryBlocks.ENTRY_OVERHEAD_BYTES <= limit - leftFree || now <= reserve();
     }
 
     private boolean fitsForwarded(long bytes) {
@@ -168,6 +171,6 @@ final class LogRoom {
                 && !(sameLeader && forwarded.element().proposal().isPending())) {
             forwardedBytes -= forwarded.remove().bytes();
         }
-        return forwardedBytes == 0 || forwardedBytes + bytes <= share / 2;
+        return forwardedBytes == 0 || forwardedBytes + bytes <= share.getAsLong() / 2;
     }
 }

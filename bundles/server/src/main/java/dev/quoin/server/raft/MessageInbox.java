@@ -2,7 +2,6 @@ package dev.quoin.server.raft;
 
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
-import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.concurrent.SerialExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -19,7 +18,7 @@ final class MessageInbox {
     private final SerialExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
     private final MessageRoom shared;
-    private final MessageRoom reserve = new MessageRoom(MemoryShare.SMALL_MESSAGES.bytes() / 2);
+    private final MessageRoom reserve = MessageRoom.reserve();
 
     MessageInbox(SerialExecutor executor, MessageRoom shared) {
         this.executor = executor;

@@ -1,6 +1,8 @@
 package dev.quoin.server.raft;
 
+import dev.quoin.api.shares.MemoryShare;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +12,17 @@ import org.jspecify.annotations.Nullable;
  * share one room for messages of any size, and each has a reserve for small ones beside it.
  */
 final class MessageRoom {
-    private final long limit;
+    private final LongSupplier limit;
     private final AtomicLong used = new AtomicLong();
 
-    MessageRoom(long limit) {
+    MessageRoom(LongSupplier limit) {
         this.limit = limit;
+    }
+
+    /** Returns one of the two reserves for small messages. */
+    static MessageRoom reserve() {
+        LongSupplier both = MemoryShare.SMALL_MESSAGES.limit();
+        return new MessageRoom(() -> both.getAsLong() / 2);
     }
 
     /** Takes bytes from the reserve if they are few, or else from this room. Returns the room that gave them, or null if none did. */
@@ -28,7 +36,7 @@ final class MessageRoom {
 
     /** An empty room takes a message of any size. */
     private boolean take(long bytes) {
-        for (long before = used.get(); before == 0 || before + bytes <= limit; before = used.get()) {
+        for (long before = used.get(); before == 0 || before + bytes <= limit.getAsLong(); before = used.get()) {
             if (used.compareAndSet(before, before + bytes)) {
                 return true;
             }

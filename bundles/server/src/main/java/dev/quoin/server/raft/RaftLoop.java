@@ -69,7 +69,7 @@ public final class RaftLoop {
         this.executor = executors.serial("quoin-raft", this::work);
         this.source = source;
         source.afterRead(() -> executor.submit(raft::tellCommit));
-        MessageRoom messages = new MessageRoom(MemoryShare.INBOX.bytes());
+        MessageRoom messages = new MessageRoom(MemoryShare.INBOX.limit());
         this.inbox = new MessageInbox(executor, messages);
         this.unapplied = new UnappliedLog(raft, id, source.unappliedBytesMax(), applyLoop, source.uncommitted());
         this.room = new LogRoom(raft, id, source.unappliedBytesMax(), unapplied::bytes);

@@ -4,6 +4,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.shares.MemoryShare;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Counts the heap of the entries that are not applied yet, committed or not, and keeps a follower's within {@link MemoryShare#LOG}.
@@ -15,14 +16,14 @@ import java.util.List;
 final class UnappliedLog {
     private final Raft raft;
     private final long id;
-    private final long share;
+    private final LongSupplier share;
     private final ApplyLoop applyLoop;
     private final UncommittedLog uncommitted;
 
     /** The data of the entries in Raft's log that have been handed out for applying. */
     private long handedOutBytes;
 
-    UnappliedLog(Raft raft, long id, long share, ApplyLoop applyLoop, UncommittedLog uncommitted) {
+    UnappliedLog(Raft raft, long id, LongSupplier share, ApplyLoop applyLoop, UncommittedLog uncommitted) {
         this.raft = raft;
         this.id = id;
         this.share = share;
@@ -49,7 +50,7 @@ final class UnappliedLog {
 
     /** The bytes that count against new proposals. Entries that were left to the WAL fill the share. */
     long bytes() {
-        return bytesInRaft() + applyLoop.queuedBytes() + (uncommitted.isEmpty() ? 0 : share);
+        return bytesInRaft() + applyLoop.queuedBytes() + (uncommitted.isEmpty() ? 0 : share.getAsLong());
     }
 
     private long bytesInRaft() {
@@ -65,7 +66,7 @@ final class UnappliedLog {
     }
 
     private void unloadIfFull() {
-        if (raft.leader() != id && raft.stable() > raft.committed() && bytesInRaft() >= share) {
+        if (raft.leader() != id && raft.stable() > raft.committed() && bytesInRaft() >= share.getAsLong()) {
             uncommitted.takeDurable(raft);
         }
     }
@@ -73,7 +74,7 @@ final class UnappliedLog {
     /** Whether the leader's entries must wait for room. They never do unless some room is about to be made. */
     boolean refusesAppends() {
         long queued = applyLoop.queuedBytes();
-        if (bytesInRaft() + queued < share) {
+        if (bytesInRaft() + queued < share.getAsLong()) {
             return false;
         }
         unloadIfFull();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ public final class WalSource implements LogSource {
     private final @Nullable LogReader reader;
     private final MemberExecutors.Pool pool;
     private final UncommittedLog uncommitted;
-    private final long unappliedBytesMax = MemoryShare.LOG.bytes();
+    private final LongSupplier unappliedBytesMax = MemoryShare.LOG.limit();
     private final Map<Long, Read> reads = new HashMap<>();
     private SnapshotSource snapshots = SnapshotSource.NONE;
     private Runnable readEnded = () -> {};
@@ -75,11 +76,11 @@ public final class WalSource implements LogSource {
         this.log = log;
         this.reader = reader;
         this.pool = executors.pool("quoin-read-wal", 1, WAITING_MAX);
-        this.uncommitted = new UncommittedLog(reader, pool, unappliedBytesMax, () -> readEnded.run());
+        this.uncommitted = new UncommittedLog(reader, pool, unappliedBytesMax.getAsLong(), () -> readEnded.run());
     }
 
     /** The heap for the entries that are not applied yet. */
-    long unappliedBytesMax() {
+    LongSupplier unappliedBytesMax() {
         return unappliedBytesMax;
     }
 

@@ -23,9 +23,9 @@ class ForwardedProposalsTest {
 
     private final ScriptedRaft raft = new ScriptedRaft();
     private boolean hasRoom = true;
-    private final LogRoom room = new LogRoom(raft, 1, SHARE, () -> hasRoom ? 0 : SHARE - 1_000);
+    private final LogRoom room = new LogRoom(raft, 1, () -> SHARE, () -> hasRoom ? 0 : SHARE - 1_000);
     private final ForwardedProposals forwarded =
-            new ForwardedProposals(raft, room, new MessageRoom(HELD_MEBIBYTES << 20), ELECTION_TICKS);
+            new ForwardedProposals(raft, room, new MessageRoom(() -> HELD_MEBIBYTES << 20), ELECTION_TICKS);
 
     @BeforeEach
     void lead() {

@@ -19,7 +19,7 @@ class LogRoomTest {
     private final LogRoom room = new LogRoom(
             raft,
             1,
-            SHARE,
+            () -> SHARE,
             () -> proposed().stream().skip(applied).mapToLong(size -> size).sum());
 
     private static final class Request implements Proposal {

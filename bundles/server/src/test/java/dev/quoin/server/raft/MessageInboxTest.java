@@ -24,7 +24,7 @@ class MessageInboxTest {
     private static final Entry MEBIBYTE = new Entry(EntryType.NORMAL, 5, 1, new byte[1 << 20]);
 
     private final BusyExecutor executor = new BusyExecutor();
-    private final MessageInbox inbox = new MessageInbox(executor, new MessageRoom(MEBIBYTES_MAX << 20));
+    private final MessageInbox inbox = new MessageInbox(executor, new MessageRoom(() -> MEBIBYTES_MAX << 20));
 
     @Test
     void whatIsSentAgainAnywayIsPassedOverWhereTooManyWait() {

@@ -11,8 +11,8 @@ class MessageRoomTest {
     private static final long SHARED = MemoryShare.INBOX.bytesOf(MemoryShare.SMALLEST_HEAP_BYTES);
     private static final long RESERVE = MemoryShare.SMALL_MESSAGES.bytesOf(MemoryShare.SMALLEST_HEAP_BYTES) / 2;
 
-    private final MessageRoom shared = new MessageRoom(SHARED);
-    private final MessageRoom reserve = new MessageRoom(RESERVE);
+    private final MessageRoom shared = new MessageRoom(() -> SHARED);
+    private final MessageRoom reserve = new MessageRoom(() -> RESERVE);
 
     @Test
     void aBurstOfSmallMessagesFillsTheReserveAndThenTheSharedRoom() {

@@ -2,6 +2,7 @@ package dev.quoin.compat.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
@@ -10,6 +11,7 @@ import dev.quoin.itests.support.MemoryCgroup;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members in real memory cgroups of the smallest supported size, under the largest writes. It needs root. */
+/** Members in real memory cgroups of the smallest sizes, under the largest writes. It needs root. */
 @Tag("long")
 class SmallContainerTest {
     private static final long CONTAINER_BYTES = 256 << 20;
@@ -91,23 +93,13 @@ class SmallContainerTest {
             cluster.start();
             slowDown(cluster);
             for (int writers : List.of(1, 8, WRITERS_MAX)) {
-                long end = System.nanoTime() + SLOW_TIME.toNanos() / 3;
                 try (LargestWrites writes =
                         new LargestWrites(writers == 1 ? List.of(cluster.leader()) : members, writers)) {
-                    while (System.nanoTime() - end < 0) {
-                        assertAlive(members);
-                        Await.millis(1_000);
-                    }
+                    assertAliveFor(members, SLOW_TIME.dividedBy(3));
                     assertThat(writes.failures()).isNotEmpty();
                 }
             }
-            members.forEach(Server::kill);
-            for (Server member : members) {
-                member.launch();
-            }
-            members.forEach(member -> member.awaitAnswer("/version", "etcdserver"));
-            cluster.links().heal();
-            cluster.awaitServing();
+            restartWithFastLinks(cluster);
             try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
                 awaitWrites(members, writes, 15);
             }
@@ -146,12 +138,75 @@ class SmallContainerTest {
         }
     }
 
+    /** The queues of a larger member are larger too, and must give way to its keys. */
+    @Test
+    void largerMembersThatAreFullOfKeysOutliveSlowLinksAndTheLargestWrites() throws Exception {
+        try (Cluster cluster = Cluster.linked(directory, Collections.nCopies(3, Kind.QUOIN), member -> {})) {
+            List<Server> members = cluster.members();
+            for (int i = 0; i < members.size(); i++) {
+                confine(members.get(i), ENGINES.get(i), 2 * CONTAINER_BYTES);
+            }
+            cluster.start();
+            fillWithKeys(cluster.leader());
+            slowDown(cluster);
+            try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
+                assertAliveFor(members, Duration.ofMinutes(1));
+                assertThat(writes.failures()).isNotEmpty();
+            }
+            restartWithFastLinks(cluster);
+            try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
+                Await.until(
+                        "puts and transactions",
+                        () -> writes.haveWritten(40) || !members.stream().allMatch(Server::isAlive));
+                assertAlive(members);
+            }
+            cluster.awaitServing();
+        }
+    }
+
+    private static void fillWithKeys(Server member) throws IOException {
+        double target = 0.96 * metric(member, "quoin_key_index_limit_bytes");
+        try (Client client = new Client(member)) {
+            for (int batch = 0; metric(member, "quoin_key_index_bytes") < target; batch++) {
+                TxnRequest.Builder puts = TxnRequest.newBuilder();
+                for (int i = 0; i < 128; i++) {
+                    String key = batch + "/" + i + "/" + "k".repeat(1_000);
+                    puts.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8(key));
+                }
+                var unused = client.keyValues().txn(puts.build());
+            }
+        }
+    }
+
+    private static void restartWithFastLinks(Cluster cluster) throws IOException {
+        List<Server> members = cluster.members();
+        members.forEach(Server::kill);
+        for (Server member : members) {
+            member.launch();
+        }
+        members.forEach(member -> member.awaitAnswer("/version", "etcdserver"));
+        cluster.links().heal();
+        cluster.awaitServing();
+    }
+
+    private static void assertAliveFor(List<Server> members, Duration time) throws IOException {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - end < 0) {
+            assertAlive(members);
+            Await.millis(1_000);
+        }
+    }
+
     private Server confine(Server member, String engine) throws IOException {
+        return confine(member, engine, CONTAINER_BYTES);
+    }
+
+    private Server confine(Server member, String engine, long bytes) throws IOException {
         if (engine.equals("rocksdb")) {
             Path bundles = Files.createDirectories(member.data().resolve("quoin.bundles"));
             Files.copy(Path.of(System.getProperty("quoin.rocksdb")), bundles.resolve("backend.rocksdb.jar"));
         }
-        MemoryCgroup group = MemoryCgroup.of(CONTAINER_BYTES);
+        MemoryCgroup group = MemoryCgroup.of(bytes);
         groups.add(group);
         return group.confine(member).flags("--storage-backend=" + engine);
     }

@@ -2,6 +2,7 @@ package dev.quoin.server.service.maintenance;
 
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.ApplyTimes;
 import dev.quoin.server.apply.HeapLimit;
@@ -77,6 +78,8 @@ public final class MaintenanceModule {
                 pipeline.noSpace(),
                 member.meters());
         pipeline.timer().every(SpaceWatch.INTERVAL_MILLIS, () -> {
+            // A member that catches up is not ready, and its queues are at their fullest.
+            MemoryShare.setStateBytes(heap == null ? 0 : heap.usedBytes());
             // In a replay the v2 tree is older than the keys, so their sum is a size that the state never had.
             if (ready.getAsBoolean()) {
                 space.run();
