@@ -97,7 +97,13 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <version>${boot.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
+    </dependency>
+    <!-- The compiler reads these annotations on SpringBootTest. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>

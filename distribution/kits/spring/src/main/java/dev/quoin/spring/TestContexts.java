@@ -1,7 +1,6 @@
 package dev.quoin.spring;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -18,30 +17,34 @@ final class TestContexts implements ContextCustomizerFactory {
     private static final Logger LOG = LoggerFactory.getLogger(TestContexts.class);
 
     @Override
-    public @Nullable ContextCustomizer createContextCustomizer(
-            Class<?> test, List<ContextConfigurationAttributes> attributes) {
-        return ClassUtils.isPresent("dev.quoin.embedded.EmbeddedMember", TestContexts.class.getClassLoader())
-                ? new Customizer()
-                : null;
+    public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
+        return new Customizer();
     }
 
     /** All instances are equal, so Spring caches the same contexts as without them. */
     private record Customizer() implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-            TestSettings settings = TestSettings.addTo(context.getEnvironment());
+            TestSettings settings = TestSettings.addTo(
+                    context.getEnvironment(),
+                    new TestSources(context, configuration),
+                    ClassUtils.isPresent("dev.quoin.embedded.EmbeddedMember", TestContexts.class.getClassLoader()));
             // Spring destroys it after the member, which is registered later.
             ((DefaultSingletonBeanRegistry) context.getBeanFactory())
                     .registerDisposableBean(settings.getName(), settings::close);
             context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
-                    if (!(bean instanceof QuoinProperties) || !TestSettings.isActive(context.getEnvironment())) {
+                    if (!(bean instanceof QuoinProperties)) {
                         return bean;
                     }
+                    QuoinProperties properties =
+                            TestSettings.binder(context.getEnvironment()).bindOrCreate("quoin", QuoinProperties.class);
                     LOG.info(
-                            "this test does not use the data directory, the addresses and the cluster of the application's member");
-                    return TestSettings.binder(context.getEnvironment()).bindOrCreate("quoin", QuoinProperties.class);
+                            properties.endpoints().contains(TestSettings.NO_CLUSTER)
+                                    ? "this test names no cluster, and does not use the application's; to give it one, set quoin.endpoints in the test"
+                                    : "this test does not use the application's data directory, addresses and cluster");
+                    return properties;
                 }
             });
         }

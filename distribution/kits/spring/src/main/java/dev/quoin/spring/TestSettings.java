@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,20 +19,15 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
-import org.springframework.boot.origin.Origin;
-import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.io.Resource;
 
 /**
- * The properties of one context of Spring's test framework, in an application that embeds a member. What the test sets counts. What the
- * application says about the member's data, addresses and cluster does not, so a test reaches none of them.
+ * The properties of one context of Spring's test framework. A directory, an address or a cluster counts only if the test itself names it,
+ * so a test reaches none of the application's. All other properties count as usual.
  *
  * <p>It is a property source only so that conditions find it in the environment. It looks at the other sources when it is asked, since
  * Spring adds some of them late.
@@ -40,34 +35,41 @@ import org.springframework.core.io.Resource;
 final class TestSettings extends PropertySource<Object> {
     private static final String NAME = "quoinTestSettings";
 
-    /** The name of a property, and of the source that Spring Boot makes of its value. */
-    private static final String INLINE_JSON = "spring.application.json";
-
     /** These patterns match {@link PropertyNames#plain} names. */
     private static final Pattern PLACES = Pattern.compile("members|endpoints"
             + "|member(datadirectory|clienturls|peerurls|initialcluster|join|replace)"
             + "|memberflags(datadir|waldir|configfile|members|join.*|discovery.*|initialcluster(state)?|.*urls|logoutputs?"
             + "|(enable)?logrotation.*)");
 
+    private static final String MEMBER = "members|memberdatadirectory";
+
     private static final Pattern TLS = Pattern.compile(
             "(member(peer)?)?sslbundle|memberflags(peer)?((client)?(cert|key|crl).*|(trusted)?cafile|autotls)");
 
     /** A reserved port, on which nothing listens. */
-    private static final String NO_CLUSTER = "http://127.0.0.1:1";
-
-    private static final Pattern ON_CLASS_PATH = Pattern.compile("class path resource \\[(.*)]");
+    static final String NO_CLUSTER = "http://127.0.0.1:1";
 
     private final ConfigurableEnvironment environment;
+    private final Supplier<List<PropertySource<?>>> ofTheTest;
+    private final boolean canEmbed;
     private final Map<String, String> place = new HashMap<>();
     private @Nullable Runnable deletion;
 
-    private TestSettings(ConfigurableEnvironment environment) {
+    private TestSettings(
+            ConfigurableEnvironment environment, Supplier<List<PropertySource<?>>> ofTheTest, boolean canEmbed) {
         super(NAME);
         this.environment = environment;
+        this.ofTheTest = ofTheTest;
+        this.canEmbed = canEmbed;
     }
 
-    static TestSettings addTo(ConfigurableEnvironment environment) {
-        TestSettings settings = new TestSettings(environment);
+    /**
+     * @param ofTheTest what the test itself sets, with the strongest source first
+     * @param canEmbed whether the application has {@code quoin-embedded}
+     */
+    static TestSettings addTo(
+            ConfigurableEnvironment environment, Supplier<List<PropertySource<?>>> ofTheTest, boolean canEmbed) {
+        TestSettings settings = new TestSettings(environment, ofTheTest, canEmbed);
         environment.getPropertySources().addLast(settings);
         return settings;
     }
@@ -87,7 +89,6 @@ final class TestSettings extends PropertySource<Object> {
     private static Optional<TestSettings> of(Environment environment) {
         return environment instanceof ConfigurableEnvironment configurable
                         && configurable.getPropertySources().get(NAME) instanceof TestSettings test
-                        && test.replacesAMember()
                 ? Optional.of(test)
                 : Optional.empty();
     }
@@ -97,30 +98,19 @@ final class TestSettings extends PropertySource<Object> {
         return null;
     }
 
-    /** An application that is only a client keeps its properties. */
-    private boolean replacesAMember() {
-        var sources = environment.getPropertySources();
-        return sources.stream().anyMatch(source -> sets(source, "members|memberdatadirectory"))
-                && (Binder.get(environment)
-                                .bind("quoin.member.enabled", Boolean.class)
-                                .orElse(true)
-                        || sources.stream().anyMatch(source -> sets(source, "endpoints") && isOfTheTest(source))
-                        || hasNoCluster());
+    /** Whether the application or the test asks for a member, and the application can run one. */
+    private boolean embeds() {
+        return canEmbed && environment.getPropertySources().stream().anyMatch(TestSettings::asksForAMember);
     }
 
-    /** Whether the test only turns the member off, which would make it a client of the members that the application lists. */
-    private boolean hasNoCluster() {
-        List<PropertySource<?>> all = environment.getPropertySources().stream().toList();
-        return all.stream().noneMatch(source -> sets(source, "endpoints"))
-                && all.stream()
-                        .filter(source -> sets(source, "members"))
-                        .findFirst()
-                        .filter(source -> !isOfTheTest(source))
-                        .isPresent()
-                && all.stream().anyMatch(source -> sets(source, "memberenabled") && isOfTheTest(source))
-                && !Binder.get(environment)
-                        .bind("quoin.member.enabled", Boolean.class)
-                        .orElse(true);
+    private static boolean asksForAMember(PropertySource<?> source) {
+        ConfigurationPropertySource adapted = ConfigurationPropertySource.from(source);
+        if (adapted == null || adapted instanceof IterableConfigurationPropertySource) {
+            return sets(source, MEMBER);
+        }
+        // A source such as JNDI cannot list its names.
+        return Stream.of("quoin.members", "quoin.members[0]", "quoin.member.data-directory")
+                .anyMatch(name -> adapted.getConfigurationProperty(ConfigurationPropertyName.of(name)) != null);
     }
 
     private static boolean sets(PropertySource<?> source, String names) {
@@ -128,89 +118,59 @@ final class TestSettings extends PropertySource<Object> {
     }
 
     private List<ConfigurationPropertySource> sources() {
-        List<PropertySource<?>> all = environment.getPropertySources().stream().toList();
-        List<PropertySource<?>> own = all.stream().filter(this::isOfTheTest).toList();
+        List<PropertySource<?>> own = ofTheTest.get();
         boolean listed = own.stream().anyMatch(source -> sets(source, "members"));
         boolean client = own.stream()
-                .filter(source -> sets(source, "endpoints|members|memberdatadirectory"))
+                .filter(source -> sets(source, "endpoints|" + MEMBER))
                 .findFirst()
-                .filter(source -> !sets(source, "members|memberdatadirectory"))
+                .filter(source -> !sets(source, MEMBER))
                 .isPresent();
-        boolean addressed = listed || own.stream().anyMatch(source -> sets(source, "memberclienturls"));
-        boolean secured = client ? hasHttpsEndpoint() : addressed && !hasNoCluster();
+        boolean embeds = embeds();
+        boolean member = embeds
+                && !client
+                && Binder.get(environment)
+                        .bind("quoin.member.enabled", Boolean.class)
+                        .orElse(true);
+        boolean secured = member
+                ? listed || own.stream().anyMatch(source -> sets(source, "memberclienturls"))
+                : (listed && !client) || hasHttpsEndpoint(own);
+
         List<ConfigurationPropertySource> sources = new ArrayList<>();
-        if (client) {
+        if (client && embeds) {
             sources.add(new MapConfigurationPropertySource(Map.of("quoin.member.enabled", "false")));
         }
-        for (PropertySource<?> source : all) {
-            ConfigurationPropertySource adapted = ConfigurationPropertySource.from(source);
-            if (adapted != null) {
-                sources.add(own.contains(source) ? adapted : adapted.filter(name -> !isHidden(name, secured)));
-            }
-        }
-        if (hasNoCluster()) {
-            sources.add(new MapConfigurationPropertySource(Map.of("quoin.endpoints", NO_CLUSTER)));
-        } else if (!client) {
+        adapted(own.stream()).forEach(source -> sources.add(source.filter(name -> isOnlyTheTests(name, secured))));
+        adapted(environment.getPropertySources().stream())
+                .forEach(source -> sources.add(source.filter(name -> !isOnlyTheTests(name, secured))));
+        if (member) {
             Map<String, String> defaults = new HashMap<>(place());
             defaults.keySet().removeIf(name -> listed && name.endsWith("-urls"));
             sources.add(new MapConfigurationPropertySource(defaults));
+        } else if (!listed) {
+            sources.add(new MapConfigurationPropertySource(Map.of("quoin.endpoints", NO_CLUSTER)));
         }
         return sources;
     }
 
+    private static List<ConfigurationPropertySource> adapted(Stream<PropertySource<?>> sources) {
+        return sources.flatMap(source -> Stream.ofNullable(ConfigurationPropertySource.from(source)))
+                .toList();
+    }
+
     /** Only here is a dynamic property's value needed, and only if the application has a bundle. */
-    private boolean hasHttpsEndpoint() {
-        Binder binder = Binder.get(environment);
-        return binder.bind("quoin.ssl.bundle", String.class).isBound()
-                && Stream.of(binder.bind("quoin.endpoints", String[].class).orElse(new String[0]))
+    private boolean hasHttpsEndpoint(List<PropertySource<?>> own) {
+        Binder test = new Binder(adapted(own.stream()), new PropertySourcesPlaceholdersResolver(environment));
+        return Binder.get(environment).bind("quoin.ssl.bundle", String.class).isBound()
+                && Stream.of(test.bind("quoin.endpoints", String[].class).orElse(new String[0]))
                         .anyMatch(url -> !url.startsWith("http:"));
     }
 
     /** The application's certificates are for the application's addresses. */
-    private static boolean isHidden(ConfigurationPropertyName name, boolean secured) {
+    private static boolean isOnlyTheTests(ConfigurationPropertyName name, boolean secured) {
         String plain = PropertyNames.plain(name);
         return PropertyNames.isQuoins(name)
                 && (PLACES.matcher(plain).matches()
                         || (!secured && TLS.matcher(plain).matches()));
-    }
-
-    /**
-     * Spring puts a test's annotations and dynamic properties before the system properties. The same place is taken by Spring Cloud's
-     * remote configuration, and by inline JSON, which belongs to whoever has set it.
-     */
-    private boolean isOfTheTest(PropertySource<?> source) {
-        var sources = environment.getPropertySources();
-        if (source.getName().startsWith("bootstrapProperties")) {
-            return false;
-        } else if (source.getName().equals(INLINE_JSON)) {
-            return sources.stream()
-                    .anyMatch(other -> other instanceof EnumerablePropertySource<?>
-                            && !other.equals(source)
-                            && other.containsProperty(INLINE_JSON)
-                            && isOfTheTest(other));
-        }
-        int system = sources.precedenceOf(named(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
-        return sources.precedenceOf(source) < system
-                || (source instanceof OriginTrackedMapPropertySource file
-                        && Stream.of(file.getPropertyNames())
-                                .limit(1)
-                                .anyMatch(name -> isTestResource(file.getOrigin(name))));
-    }
-
-    /** Whether it is a file below a root of the class path such as {@code target/test-classes} or {@code build/resources/test}. */
-    private static boolean isTestResource(@Nullable Origin origin) {
-        Resource resource = origin instanceof TextResourceOrigin text ? text.getResource() : null;
-        // Spring Boot wraps the resource, so only its description tells its kind and its path.
-        Matcher path = ON_CLASS_PATH.matcher(resource == null ? "" : resource.getDescription());
-        try {
-            return resource != null
-                    && path.matches()
-                    && resource.getURL()
-                            .toString()
-                            .matches("file:.*/(test-classes|test|\\w+Test)/" + Pattern.quote(path.group(1)));
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Returns a new directory and free ports, which are the same at each call. */

@@ -4,19 +4,23 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Which properties count in a test. {@code SpringToolsTest} in {@code itests/hosts} runs Spring's test framework itself. */
 final class TestSettingsTest {
     private final StandardEnvironment environment = new StandardEnvironment();
-    private final TestSettings settings = TestSettings.addTo(environment);
+    private final List<PropertySource<?>> ofTheTest = new ArrayList<>();
+    private final TestSettings settings = TestSettings.addTo(environment, () -> ofTheTest, true);
     private final Map<String, Object> application = new HashMap<>(Map.of(
             "quoin.members[0]", "a=https://a.example:2380",
             "quoin.endpoints", "https://a.example:2379",
@@ -34,8 +38,10 @@ final class TestSettingsTest {
     }
 
     private QuoinProperties inTest(Map<String, Object> own) {
-        environment.getPropertySources().addFirst(new MapPropertySource("test", own));
-        environment.getPropertySources().addLast(new MapPropertySource("application", application));
+        ofTheTest.add(new MapPropertySource("own", own));
+        environment.getPropertySources().addFirst(ofTheTest.getFirst());
+        // As an application's EnvironmentPostProcessor does.
+        environment.getPropertySources().addFirst(new MapPropertySource("application", application));
         return TestSettings.binder(environment).bindOrCreate("quoin", QuoinProperties.class);
     }
 
@@ -75,16 +81,15 @@ final class TestSettingsTest {
     }
 
     @Test
-    void sourcesThatPrecedeTheSystemPropertiesWithoutTheTestAreTheApplications() {
-        var sources = environment.getPropertySources();
-        for (String name : List.of("spring.application.json", "bootstrapProperties-configClient")) {
-            sources.addFirst(new MapPropertySource(name, Map.of("quoin.member.data-directory", "/data")));
-        }
+    void aSourceThatCannotListItsNamesIsTheApplicationsToo() {
+        application.clear();
+        environment.getPropertySources().addFirst(new PropertySource<Object>("directory service") {
+            @Override
+            public @Nullable Object getProperty(String name) {
+                return name.equals("quoin.member.data-directory") ? "/data" : null;
+            }
+        });
         assertThat(requireNonNull(inTest(Map.of()).member()).dataDirectory()).contains("quoin-test-");
-        assertThat(requireNonNull(
-                                inTest(Map.of("spring.application.json", "{}")).member())
-                        .dataDirectory())
-                .isEqualTo("/data");
     }
 
     @Test
@@ -129,8 +134,8 @@ final class TestSettingsTest {
     }
 
     @Test
-    void aTestThatTurnsTheMemberOffKeepsEndpointsThatAreSetOutsideIt() {
-        assertThat(inTest(Map.of("quoin.member.enabled", false)).endpoints()).containsExactly("https://a.example:2379");
+    void aTestThatTurnsTheMemberOffIsNoClientOfTheApplicationsEndpoints() {
+        assertThat(inTest(Map.of("quoin.member.enabled", false)).endpoints()).containsExactly("http://127.0.0.1:1");
     }
 
     @Test
@@ -142,10 +147,26 @@ final class TestSettingsTest {
     }
 
     @Test
-    void anApplicationThatIsOnlyAClientKeepsItsProperties() {
+    void theTestOfAnApplicationThatIsOnlyAClientReachesNoClusterUnlessItNamesOne() {
         application.keySet().removeIf(name -> name.startsWith("quoin.member"));
         QuoinProperties properties = inTest(Map.of());
-        assertThat(properties.endpoints()).containsExactly("https://a.example:2379");
+        assertThat(properties.endpoints()).containsExactly("http://127.0.0.1:1");
+        assertThat(properties.namespace()).isEqualTo("shop/");
+        assertThat(properties.member()).isNull();
+
+        ofTheTest.clear();
+        properties = inTest(Map.of("quoin.endpoints", "http://127.0.0.1:2"));
+        assertThat(properties.endpoints()).containsExactly("http://127.0.0.1:2");
+        assertThat(properties.member()).isNull();
+    }
+
+    @Test
+    void anApplicationThatCannotEmbedAMemberGetsNoneInPlaceOfItsList() {
+        application.keySet().removeIf(name -> name.startsWith("quoin.member."));
+        TestSettings.addTo(environment, () -> ofTheTest, false);
+        QuoinProperties properties = inTest(Map.of());
+        assertThat(properties.members()).isEmpty();
+        assertThat(properties.endpoints()).containsExactly("http://127.0.0.1:1");
         assertThat(properties.member()).isNull();
     }
 }

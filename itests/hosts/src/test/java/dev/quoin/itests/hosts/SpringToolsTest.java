@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spring's test framework and its ahead-of-time processing, in an application that lists its members. */
+/** Spring's test framework and its ahead-of-time processing, in an application whose own code lists its members. */
 @Tag("long")
 final class SpringToolsTest {
     private static final String IGNORED = "starter ignores [^:]*quoin.(member|endpoints)";
@@ -30,6 +30,12 @@ final class SpringToolsTest {
         HostProject shop = HostProject.copy("spring-member", directory);
         Path pom = shop.path("pom.xml");
         Files.writeString(pom, Files.readString(pom).replace("3.5.16", boot));
+        if (boot.startsWith("4")) {
+            for (String name : List.of("java/com/example/Places.java", "resources/META-INF/spring.factories")) {
+                Path file = shop.path("src/main/" + name);
+                Files.writeString(file, Files.readString(file).replace("boot.env.Environment", "boot.Environment"));
+            }
+        }
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         assertThat(shop.maven(
                         "package",
