@@ -1,28 +1,23 @@
 package dev.quoin.tracing;
 
 import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerStreamTracer;
-import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The OpenTelemetry pipeline, set up as etcd's: parent-based sampling, batches, plaintext OTLP over gRPC. */
+/** The OpenTelemetry pipeline, set up as etcd's: parent-based sampling, batches, OTLP over gRPC. */
 final class CallTracing implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallTracing.class);
-
-    /** Spans that wait for the collector; later ones are dropped, so a slow collector never delays a call. */
-    private static final int QUEUED_SPANS_MAX = 2048;
 
     private static final int FLUSH_SECONDS_MAX = 2;
 
@@ -30,23 +25,24 @@ final class CallTracing implements AutoCloseable {
     private final SdkTracerProvider provider;
 
     @SuppressWarnings("deprecation") // setChannel: the exporter would otherwise look for a transport by class loader
-    CallTracing(String address, String service, String instance, int samplesPerMillion) {
-        collector = Grpc.newChannelBuilder("dns:///" + address, InsecureChannelCredentials.create())
+    CallTracing(String address, String service, String instance, int samplesPerMillion, OtelVariables variables)
+            throws IOException {
+        collector = Grpc.newChannelBuilder("dns:///" + address, variables.credentials())
                 .build();
-        SpanExporter exporter = OtlpGrpcSpanExporter.builder()
+        SpanExporter exporter = variables
+                .configure(OtlpGrpcSpanExporter.builder())
                 .setServiceClassLoader(CallTracing.class.getClassLoader())
                 .setChannel(collector)
                 .build();
-        AttributesBuilder resource = Attributes.builder().put("service.name", service);
+        AttributesBuilder resource = variables.resource().put("service.name", service);
         if (!instance.isEmpty()) {
             resource.put("service.instance.id", instance);
         }
         provider = SdkTracerProvider.builder()
                 .setResource(Resource.create(resource.build()))
                 .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(samplesPerMillion / 1e6)))
-                .addSpanProcessor(BatchSpanProcessor.builder(exporter)
-                        .setMaxQueueSize(QUEUED_SPANS_MAX)
-                        .build())
+                .setSpanLimits(variables.limits())
+                .addSpanProcessor(variables.batches(exporter))
                 .build();
         LOG.atInfo()
                 .addKeyValue("address", address)
