@@ -77,6 +77,11 @@ final class ImageTest {
                     .contains("java.base")
                     .doesNotContain("jdk.compiler");
         }
+        try (Stream<Path> files = Files.walk(plain.root())) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .as("what RocksDB links to")
+                    .contains("libstdc++.so.6", "libgcc_s.so.1");
+        }
     }
 
     @Test
@@ -131,6 +136,25 @@ final class ImageTest {
                     .doesNotContain("\"level\":\"error\"", "not found");
         } finally {
             etcd.destroyForcibly().onExit().join();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void runsRocksDb() throws IOException {
+        Image plain = build("rocksdb", "--no-shared-classes");
+        Path volume = volume("rocksdb");
+        Files.copy(Path.of(System.getProperty("quoin.rocksdb")), volume.resolve("rocksdb.jar"));
+        String client = "http://127.0.0.1:" + Ports.free();
+        String start = "mkdir -p /var/etcd/data/quoin.bundles; cp /var/etcd/rocksdb.jar /var/etcd/data/quoin.bundles;"
+                + " exec etcd --data-dir=/var/etcd/data --storage-backend=rocksdb --listen-client-urls=" + client
+                + " --advertise-client-urls=" + client + " --listen-peer-urls=http://127.0.0.1:" + Ports.free();
+        try (Program member =
+                Program.start(container(plain, volume, "/bin/sh", "-ec", start), directory.resolve("rocksdb.log"))) {
+            member.awaitLine("serving client traffic");
+            assertThat(Program.output(container(plain, volume, "etcdctl", "--endpoints=" + client, "put", "a", "b")))
+                    .isEqualTo("OK\n");
+            assertThat(volume.resolve("data/member/snap/backend")).isDirectoryContaining("glob:**/rocksdb-*");
         }
     }
 
