@@ -33,7 +33,7 @@ public final class FeatureList {
     private static final String CHOICE_FILE = "etc/features.cfg";
     private static final String PREFIX = "quoin-";
 
-    /** In a list of features, {@code -NAME} leaves out Quoin's bundle of that name. */
+    /** In a list of features, {@code -NAME} leaves out Quoin's bundle of that name, with or without {@code dev.quoin.}. */
     private static final String WITHOUT = "-";
 
     private final Map<String, Feature> known;
@@ -116,7 +116,8 @@ public final class FeatureList {
     }
 
     /** The URLs by which the features name one of Quoin's bundles, or the user's jar that has replaced it. */
-    private List<String> urlsOf(String bundle) throws Refusal {
+    private List<String> urlsOf(String name) throws Refusal {
+        String bundle = name.replaceFirst("^dev\\.quoin\\.", "");
         List<String> urls = known.values().stream()
                 .flatMap(feature -> feature.bundles().stream())
                 .map(BundleEntry::url)
@@ -126,8 +127,8 @@ public final class FeatureList {
         if (urls.isEmpty()) {
             throw new Refusal(
                     Form.FATAL,
-                    "the distribution has no bundle " + Quoted.text(bundle)
-                            + " to leave out; give its name without \"dev.quoin.\", as in -wal");
+                    "the distribution has no bundle " + Quoted.text(name)
+                            + " to leave out; name one of Quoin's bundles, as in -wal");
         }
         return urls;
     }

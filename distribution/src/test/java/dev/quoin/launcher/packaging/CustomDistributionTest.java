@@ -63,6 +63,29 @@ class CustomDistributionTest {
     }
 
     @Test
+    void holdsTheFilesThatItsManualNames() throws IOException {
+        file("kubernetes/helm/etcd-operator/monitoring/alerts.yaml", "groups: []");
+        file("sdk/annotations.jar", "");
+        assertThat(run("--features=few", "--tools=none", "--output=" + archive()))
+                .isZero();
+        assertThat(read(archive()))
+                .containsKeys("mine/kubernetes/helm/etcd-operator/monitoring/alerts.yaml", "mine/sdk/annotations.jar");
+    }
+
+    @Test
+    void leavesOutABundleByEitherNameThatTheCommandsAccept() throws IOException {
+        file("features/more.xml", """
+                <features><feature name="more"><bundle>mvn:dev.quoin/c/1</bundle></feature></features>
+                """);
+        jar(home.resolve("system/dev/quoin/c/1/c-1.jar"), "dev.quoin.c", "1");
+        for (String name : new String[] {"c", "dev.quoin.c"}) {
+            assertThat(run("--features=few,more,-" + name, "--output=" + archive()))
+                    .isZero();
+            assertThat(read(archive())).doesNotContainKey("mine/system/dev/quoin/c/1/c-1.jar");
+        }
+    }
+
+    @Test
     void takesTheSettingsFromALinkedDirectory() throws IOException {
         file("etc/com.example.cfg", "a=b");
         Files.createSymbolicLink(home.resolve("etc"), Files.move(home.resolve("etc"), directory.resolve("settings")));

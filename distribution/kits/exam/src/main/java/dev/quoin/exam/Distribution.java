@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 public final class Distribution {
     private static final String PREFIX = "quoin-";
 
+    /** In a list of features, {@code -NAME} leaves out Quoin's bundle of that name, as it does for the launcher. */
+    static final String WITHOUT = "-";
+
     /** A bundle's jar and its start level. */
     public record Jar(Path file, int startLevel) {}
 
@@ -59,8 +62,9 @@ public final class Distribution {
 
     /**
      * Returns the bundles of the given features and their dependencies, without duplicates and sorted by start level.
+     * A name such as {@code -wal} leaves out that bundle.
      *
-     * @throws IllegalArgumentException if a feature is unknown
+     * @throws IllegalArgumentException if a feature or a bundle is unknown
      */
     public List<Jar> bundles(List<String> features) {
         Map<Path, Jar> jars = new LinkedHashMap<>();
@@ -70,9 +74,29 @@ public final class Distribution {
                 jars.putIfAbsent(file, new Jar(file, bundle.startLevel()));
             }
         }
+        features.stream()
+                .filter(name -> name.startsWith(WITHOUT))
+                .forEach(name -> filesOf(name.substring(WITHOUT.length())).forEach(jars::remove));
         return jars.values().stream()
                 .sorted(Comparator.comparingInt(Jar::startLevel))
                 .toList();
+    }
+
+    /** The jars of one of Quoin's bundles, or of the user's bundle that has replaced it. */
+    private List<Path> filesOf(String name) {
+        String bundle = name.replaceFirst("^dev\\.quoin\\.", "");
+        List<Path> files = known.values().stream()
+                .flatMap(feature -> feature.bundles().stream())
+                .map(BundleEntry::url)
+                .filter(url -> url.startsWith("mvn:dev.quoin/" + bundle + "/")
+                        || url.startsWith("mvn:own/dev.quoin." + bundle + "/"))
+                .map(this::file)
+                .toList();
+        if (files.isEmpty()) {
+            throw new IllegalArgumentException("the distribution has no bundle \"" + name
+                    + "\" to leave out; name one of Quoin's bundles, as in -wal");
+        }
+        return files;
     }
 
     /**
@@ -116,7 +140,7 @@ public final class Distribution {
     private Set<String> expand(List<String> features) {
         Set<String> found = new LinkedHashSet<>();
         Set<String> seen = new TreeSet<>();
-        features.forEach(name -> expand(name, seen, found));
+        features.stream().filter(name -> !name.startsWith(WITHOUT)).forEach(name -> expand(name, seen, found));
         return found;
     }
 

@@ -76,6 +76,12 @@ final class KarafLaunch implements Launch {
                 MAVEN + "defaultRepositories",
                 distribution.system().toUri() + "@id=quoin@snapshots,"
                         + Carried.directory("karaf").toUri() + "@id=quoin-exam"));
+        for (String name : quoin.chosenFeatures()) {
+            if (name.startsWith(Distribution.WITHOUT)) {
+                throw new IllegalArgumentException("Karaf installs whole features, so " + name
+                        + " cannot leave out a bundle there; test in Felix, or name the features without it");
+            }
+        }
         String[] names =
                 quoin.chosenFeatures().stream().map(distribution::fullName).toArray(String[]::new);
         quoin.karafRepositories()

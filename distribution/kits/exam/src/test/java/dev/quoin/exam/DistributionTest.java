@@ -61,6 +61,20 @@ final class DistributionTest {
     }
 
     @Test
+    void aMinusSignLeavesOutABundleAsInTheLauncher() {
+        Distribution distribution = Distribution.at(home);
+        for (String name : List.of("-server", "-dev.quoin.server")) {
+            assertThat(distribution.bundles(List.of(name, "server")))
+                    .map(jar -> jar.file().getFileName().toString())
+                    .contains("api-1.jar")
+                    .doesNotContain("server-1.jar");
+            assertThat(distribution.needed(List.of(name, "server"))).contains("server");
+        }
+        assertThatThrownBy(() -> distribution.bundles(List.of("server", "-wall")))
+                .hasMessageContaining("no bundle \"wall\" to leave out");
+    }
+
+    @Test
     void anOptionTakesTheDefaultFeaturesUnlessItNamesSome() throws IOException {
         Files.createDirectories(home.resolve("etc"));
         Files.writeString(home.resolve("etc/features.cfg"), "\uFEFF# a comment\r\nquoin-runtime, server-only\r\n");
