@@ -22,7 +22,6 @@
       <groupId>dev.quoin</groupId>
       <artifactId>client.grpc-default</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
     </dependency>
     <!-- Shaded: optional, so that applications do not get the originals. -->
     <dependency>

@@ -81,6 +81,11 @@
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.oldest}</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.oldest}</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId><version>${grpc.oldest}</version></artifactItem>
+                <!-- As Micronaut's parent forces it. -->
+                <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>3.25.8</version>
+                  <outputDirectory>${project.build.directory}/unsupported</outputDirectory><destFileName>protobuf-java.jar</destFileName></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>1.58.0</version>
+                  <outputDirectory>${project.build.directory}/unsupported</outputDirectory><destFileName>grpc-api.jar</destFileName></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

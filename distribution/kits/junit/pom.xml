@@ -26,7 +26,6 @@
       <groupId>dev.quoin</groupId>
       <artifactId>quoin-junit-jupiter-default</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
     </dependency>
     <!-- Its package runtime is copied into this jar. As a dependency it would bring gRPC and SLF4J into the user's tests. -->
     <dependency>

@@ -14,12 +14,13 @@
     <relativePath>../../../../pom.xml</relativePath>
   </parent>
   <artifactId>quoin-junit-jupiter-default</artifactId>
-  <packaging>pom</packaging>
   <name>Quoin junit-jupiter-default</name>
   <description>The JUnit Jupiter of a project that depends on quoin-junit and names none itself</description>
 
   <properties>
     <bnd.skip>true</bnd.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -28,4 +29,43 @@
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
   </dependencies>
+
+  <!-- The jar is empty. Gradle would put a dependency of the type pom on the class path, where tools take it for a jar. -->
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive combine.self="override">
+            <addMavenDescriptor>false</addMavenDescriptor>
+            <!-- The name that Java derives from the file's would have the keyword "default". -->
+            <manifestEntries>
+              <Automatic-Module-Name>dev.quoin.junit.jupiter</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+        <!-- Maven Central wants these beside every jar. -->
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>sources</classifier>
+            </configuration>
+          </execution>
+          <execution>
+            <id>javadoc</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>javadoc</classifier>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

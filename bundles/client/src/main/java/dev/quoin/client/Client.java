@@ -3,6 +3,7 @@ package dev.quoin.client;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.connection.Calls;
 import dev.quoin.client.connection.Connection;
+import dev.quoin.client.connection.SharedLibraries;
 import dev.quoin.client.keys.Txns;
 import dev.quoin.client.lease.Leases;
 import dev.quoin.client.lock.Acquisition;
@@ -74,6 +75,7 @@ public final class Client implements AutoCloseable {
 
     /** Returns a new builder with the default settings. */
     public static ClientBuilder builder() {
+        SharedLibraries.check();
         return new ClientBuilder();
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.embedded;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.embedded.runtime.Installation;
 import dev.quoin.embedded.runtime.Launched;
@@ -250,10 +251,13 @@ public final class MemberBuilder {
      * must close the member.
      *
      * @throws IllegalArgumentException if a flag, the configuration file, a feature or a path is refused
+     * @throws IllegalStateException if the application's protobuf or gRPC is too old for the client
      * @throws MemberException if the member's jars cannot be unpacked or loaded
      */
     public EmbeddedMember start() {
         check();
+        // It names a library that is too old for the member's client, before the member has written anything.
+        var unused = Client.builder();
         Installation installation;
         try {
             installation = Installation.open(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** A copy of a Maven project outside the reactor. It resolves Quoin from the local Maven repository. */
+/** A copy of a Maven or Gradle project outside the reactor. It resolves Quoin from the local Maven repository. */
 final class HostProject {
     private final Path directory;
 
@@ -75,6 +75,19 @@ final class HostProject {
         maven.environment()
                 .merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (inherited, added) -> inherited + " " + added);
         return Program.output(maven);
+    }
+
+    /** Runs Gradle with the properties {@code quoinRepository} and {@code quoinVersion} set, and returns its output. */
+    String gradle(String... tasks) throws IOException {
+        return Program.output(command(
+                List.of(
+                        "gradle",
+                        "--no-daemon",
+                        "--console=plain",
+                        "-Dorg.gradle.jvmargs=-XX:TieredStopAtLevel=1",
+                        "-PquoinRepository=" + repository().toUri(),
+                        "-PquoinVersion=" + quoinVersion()),
+                tasks));
     }
 
     /** Returns a command for {@link Program} that runs this JVM's {@code java} in the project's directory. */
