@@ -6,6 +6,8 @@
   <xsl:output indent="yes"/>
   <xsl:strip-space elements="*"/>
 
+  <xsl:key name="own" match="f:bundle[starts-with(., 'mvn:dev.quoin/')]" use="."/>
+
   <xsl:template match="*|@*">
     <xsl:copy>
       <xsl:apply-templates select="@*|node()"/>
@@ -14,6 +16,25 @@
 
   <!-- These bundles are inside lib.isolated. -->
   <xsl:template match="f:bundle[not(starts-with(., 'mvn:dev.quoin/')) or starts-with(., 'mvn:dev.quoin/lib.')]"/>
+
+  <!--
+    Karaf takes a bundle that two features list for a new one in every deployment, and starts it even if both features are stopped.
+    So such a bundle gets a hidden feature of its own.
+  -->
+  <xsl:template match="f:features">
+    <xsl:copy>
+      <xsl:apply-templates select="@*|node()"/>
+      <xsl:for-each select="f:feature/f:bundle[generate-id() = generate-id(key('own', .)[2])]">
+        <feature name="quoin-{substring-before(substring-after(., '/'), '/')}" version="{../@version}" install="manual" hidden="true">
+          <xsl:copy-of select="."/>
+        </feature>
+      </xsl:for-each>
+    </xsl:copy>
+  </xsl:template>
+
+  <xsl:template match="f:bundle[key('own', .)[2]]" priority="1">
+    <feature version="[{../@version},{../@version}]">quoin-<xsl:value-of select="substring-before(substring-after(., '/'), '/')"/></feature>
+  </xsl:template>
 
   <!-- Karaf installs Declarative Services and the OSGi APIs only if the host has none. -->
   <xsl:template match="f:feature/f:feature[. = 'scr'] | f:bundle[starts-with(., 'mvn:org.osgi/')]" priority="1">
