@@ -413,21 +413,6 @@
               <repository>${project.build.directory}/quoin/system</repository>
             </configuration>
           </execution>
-          <!-- The Karaf archive. Karaf has the feature scr, but not its bundles. -->
-          <execution>
-            <id>karaf-scr</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>features-add-to-repository</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>
-              </descriptors>
-              <features>scr</features>
-              <repository>${project.build.directory}/kar/repository</repository>
-            </configuration>
-          </execution>
           <execution>
             <id>kar</id>
             <phase>package</phase>

@@ -256,6 +256,7 @@
             <quoin.memory.system>${project.build.directory}/memory/system</quoin.memory.system>
             <quoin.containers>${project.build.directory}/containers</quoin.containers>
             <quoin.kar>${quoin.home}/../quoin-${project.version}-karaf.kar</quoin.kar>
+            <felix.scr.version>${felix.scr.version}</felix.scr.version>
             <quoin.examples>${project.basedir}/../../distribution/examples</quoin.examples>
             <quoin.docs>${project.basedir}/../../distribution/docs</quoin.docs>
             <maven.home>${maven.home}</maven.home>

@@ -36,8 +36,11 @@
     <feature version="[{../@version},{../@version}]">quoin-<xsl:value-of select="substring-before(substring-after(., '/'), '/')"/></feature>
   </xsl:template>
 
-  <!-- Karaf installs Declarative Services and the OSGi APIs only if the host has none. -->
-  <xsl:template match="f:feature/f:feature[. = 'scr'] | f:bundle[starts-with(., 'mvn:org.osgi/')]" priority="1">
+  <!-- Karaf's feature has SCR 2.2.6, whose dynamic references miss events. quoin-upgrade brings a later one. -->
+  <xsl:template match="f:feature/f:feature[. = 'scr']"/>
+
+  <!-- Karaf installs the OSGi APIs only if the host has none. -->
+  <xsl:template match="f:bundle[starts-with(., 'mvn:org.osgi/')]" priority="1">
     <xsl:copy>
       <xsl:attribute name="dependency">true</xsl:attribute>
       <xsl:apply-templates select="@*|node()"/>
@@ -50,14 +53,15 @@
   </xsl:template>
 
   <xsl:template match="f:feature[@name = 'quoin-runtime']">
-    <!-- It starts after Karaf's own bundles, whose services it asks. -->
+    <!-- It starts after Karaf's features service and before the member. Karaf installs Declarative Services only if the host has none. -->
     <feature name="quoin-upgrade" version="{@version}" install="manual"
              description="Replaces any other release of Quoin by this one, and keeps the chosen features">
-      <feature dependency="true">scr</feature>
-      <bundle start-level="81">mvn:dev.quoin/karaf/<xsl:value-of select="@version"/></bundle>
+      <xsl:for-each select="document('felix.xml', /)//f:bundle[contains(., '/org.osgi.service.component/') or contains(., '/org.apache.felix.scr/')]">
+        <bundle dependency="true" start-level="16"><xsl:value-of select="."/></bundle>
+      </xsl:for-each>
+      <bundle start-level="17">mvn:dev.quoin/karaf/<xsl:value-of select="@version"/></bundle>
     </feature>
     <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
-      <feature dependency="true">scr</feature>
       <bundle start-level="9">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
       <!-- The condition always holds, but Karaf's resolver ranks a conditional bundle after the host's own. -->
       <conditional>

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class Archives {
     private static final String SUFFIX = ".kar";
 
+    /** A file in an archive's directory, which Karaf deletes with the archive. */
+    private static final String SEEN = "quoin-seen";
+
     /**
      * An archive that {@code kar:list} shows.
      *
@@ -55,6 +58,24 @@ final class Archives {
                 .filter(Files::exists)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Whether an archive of this release has been installed since {@link #markSeen}. */
+    boolean hasNew(Release release) throws IOException {
+        return marks(release).stream().anyMatch(mark -> !Files.exists(mark));
+    }
+
+    void markSeen(Release release) throws IOException {
+        for (Path mark : marks(release)) {
+            Files.write(mark, new byte[0]);
+        }
+    }
+
+    private List<Path> marks(Release release) throws IOException {
+        return installed().stream()
+                .filter(archive -> archive.release().equals(release))
+                .map(archive -> storage.resolve(archive.name()).resolve(SEEN))
+                .toList();
     }
 
     /** The release in a file, which differs from the installed one if the file has been overwritten. */

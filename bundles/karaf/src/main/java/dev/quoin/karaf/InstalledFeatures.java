@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.karaf.features.BundleInfo;
 import org.apache.karaf.features.Dependency;
 import org.apache.karaf.features.Feature;
+import org.apache.karaf.features.FeatureState;
 import org.apache.karaf.features.FeaturesService;
 import org.apache.karaf.features.Repository;
 
@@ -50,6 +51,12 @@ final class InstalledFeatures {
                 .filter(service::isRequired)
                 .map(Feature::getName)
                 .toList());
+    }
+
+    boolean isStarted(Release release, String name) {
+        return features(release)
+                .anyMatch(feature ->
+                        feature.getName().equals(name) && service.getState(feature.getId()) == FeatureState.Started);
     }
 
     /**

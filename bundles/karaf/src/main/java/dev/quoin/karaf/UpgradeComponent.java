@@ -3,16 +3,19 @@ package dev.quoin.karaf;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Dictionary;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.karaf.features.DeploymentEvent;
 import org.apache.karaf.features.DeploymentListener;
+import org.apache.karaf.features.FeatureEvent;
+import org.apache.karaf.features.FeaturesListener;
 import org.apache.karaf.features.FeaturesService;
+import org.apache.karaf.features.RepositoryEvent;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -30,13 +33,26 @@ import org.slf4j.LoggerFactory;
 @Component(service = Supplier.class, property = "quoin.role=host-problems", immediate = true)
 public final class UpgradeComponent implements Supplier<List<String>> {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeComponent.class);
-    private static final String WATCHED = "felix.fileinstall.dir";
 
     private final FeaturesService features;
     private final ConfigurationAdmin admin;
-    private final Path storage;
+    private final Path data;
+    private final InstalledBundles bundles;
     private final Upgrades upgrades;
     private final DeploymentListener listener = this::deployed;
+
+    /** Removing an archive causes no deployment if only another product's feature needs Quoin's. */
+    private final FeaturesListener repositories = new FeaturesListener() {
+        @Override
+        public void featureEvent(FeatureEvent event) {}
+
+        @Override
+        public void repositoryEvent(RepositoryEvent event) {
+            if (event.getType() == RepositoryEvent.EventType.RepositoryRemoved) {
+                goBack();
+            }
+        }
+    };
 
     /** False while Karaf repeats its last event for the new listener. */
     private volatile boolean listening;
@@ -54,11 +70,15 @@ public final class UpgradeComponent implements Supplier<List<String>> {
             BundleContext context, @Reference FeaturesService features, @Reference ConfigurationAdmin admin) {
         this.features = features;
         this.admin = admin;
-        Path data = Path.of(context.getProperty("karaf.data"));
+        data = Path.of(context.getProperty("karaf.data"));
         Release own = new Release(
                 Objects.requireNonNull(context.getBundle().getHeaders("").get("Quoin-Release")));
-        storage = data.resolve("kar");
-        upgrades = new Upgrades(own, context.getDataFile("settled-" + own).toPath(), data.resolve("quoin-features"));
+        bundles = new InstalledBundles(context);
+        upgrades = new Upgrades(
+                own,
+                context.getDataFile("settled-" + own).toPath(),
+                new Choice(data.resolve("quoin-features")),
+                bundles);
     }
 
     @Activate
@@ -66,6 +86,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
         Archives archives = archives();
         Optional<Path> skipped = upgrades.skipped(archives);
         features.registerListener(listener);
+        features.registerListener(repositories);
         listening = true;
         if (skipped.isEmpty()) {
             reconcile();
@@ -83,10 +104,33 @@ public final class UpgradeComponent implements Supplier<List<String>> {
         }
     }
 
-    /** This event comes once Karaf has saved its state. A deployment in which a bundle fails to start sends no later one. */
     private void deployed(DeploymentEvent event) {
-        if (listening && event == DeploymentEvent.BUNDLES_RESOLVED) {
+        if (!listening) {
+            return;
+        }
+        if (event == DeploymentEvent.DEPLOYMENT_STARTED) {
+            // This is the last event for a bundle that the deployment removes.
+            goBack();
+            release();
+        } else if (event == DeploymentEvent.BUNDLES_RESOLVED) {
+            // Karaf has saved its state. A deployment in which a bundle fails to start sends no later event.
             reconcile();
+        }
+    }
+
+    private void goBack() {
+        try {
+            upgrades.goBack(archives());
+        } catch (IOException e) {
+            LOG.error("cannot go back to another release of Quoin; touch its KAR file to install it", e);
+        }
+    }
+
+    private void release() {
+        try {
+            bundles.release();
+        } catch (BundleException e) {
+            LOG.warn("Quoin's bundles may start in any order", e);
         }
     }
 
@@ -99,9 +143,9 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     }
 
     @Deactivate
-    void deactivate() throws IOException {
+    void deactivate() {
         features.unregisterListener(listener);
-        upgrades.leave(archives());
+        features.unregisterListener(repositories);
     }
 
     @Override
@@ -114,17 +158,25 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     }
 
     private Archives archives() throws IOException {
+        Path storage = directories("(service.pid=org.apache.karaf.kar)", "karStorage").stream()
+                .findFirst()
+                .orElse(data.resolve("kar"));
+        return new Archives(storage, directories("", "felix.fileinstall.dir"), kars);
+    }
+
+    /** The values of a key in the configurations that match a filter, as Karaf sees them once variables are replaced. */
+    private List<Path> directories(String filter, String key) throws IOException {
         Configuration[] found;
         try {
-            found = admin.listConfigurations("(" + WATCHED + "=*)");
+            found = admin.listConfigurations("(&" + filter + "(" + key + "=*))");
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
-        List<Path> watched = new ArrayList<>();
+        List<Path> directories = new ArrayList<>();
         for (Configuration configuration : found == null ? new Configuration[0] : found) {
-            Dictionary<String, Object> properties = configuration.getProperties();
-            watched.add(Path.of(String.valueOf(properties.get(WATCHED))));
+            directories.add(Path.of(
+                    String.valueOf(configuration.getProcessedProperties(null).get(key))));
         }
-        return new Archives(storage, watched, kars);
+        return directories;
     }
 }

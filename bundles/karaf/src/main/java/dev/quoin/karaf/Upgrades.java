@@ -27,18 +27,16 @@ final class Upgrades {
 
     private final Release own;
     private final Path settled;
-    private final Path keptChoice;
-    private Set<String> choice = Set.of();
+    private final Choice choice;
+    private final InstalledBundles bundles;
     private String unfinished = "";
 
-    /**
-     * @param settled exists once this release has been the only one, and lists the names of the archives that had a file then
-     * @param keptChoice lists the chosen features while no archive is installed, and outlives this bundle
-     */
-    Upgrades(Release own, Path settled, Path keptChoice) {
+    /** @param settled exists once this release has been the only one, and lists the names of the archives that had a file then */
+    Upgrades(Release own, Path settled, Choice choice, InstalledBundles bundles) {
         this.own = own;
         this.settled = settled;
-        this.keptChoice = keptChoice;
+        this.choice = choice;
+        this.bundles = bundles;
     }
 
     /** Acts on the state that a deployment has left. Waits for no deployment. */
@@ -48,31 +46,60 @@ final class Upgrades {
             // The bundle of another release has already asked for the change.
             return;
         }
-        boolean arrived = !Files.exists(settled);
         if (releases.size() > 1) {
-            replace(features, archives, arrived);
+            replace(features, archives, !Files.exists(settled));
+            return;
+        }
+        if (bundles.areOfSeveralReleases()) {
+            // The bundle of another release has asked for the change to this one.
+            bundles.hold();
             return;
         }
         if (archives.isUninstalling()) {
             return;
         }
         unfinished = "";
-        choice = features.chosen(own);
-        List<Archive> installed = archives.installed();
         Files.write(
                 settled,
-                installed.stream()
+                archives.installed().stream()
                         .filter(archive -> archive.file() != null)
                         .map(Archive::name)
                         .toList());
-        if (arrived && Files.exists(keptChoice)) {
-            Set<String> kept = new TreeSet<>(Files.readAllLines(keptChoice));
-            Files.delete(keptChoice);
-            if (holds(installed, own) && choice.equals(Set.of(WHOLE)) && !kept.equals(choice)) {
-                LOG.info("installing the features that the previous archive had: {}", kept);
-                features.replace(List.of(), own, kept);
-            }
+        if (archives.hasNew(own) && restore(features)) {
+            return;
         }
+        choice.write(wanted(features, own));
+        archives.markSeen(own);
+    }
+
+    /** Asks for the recorded features in place of the one that a new archive has installed. Returns whether it has. */
+    private boolean restore(InstalledFeatures features) throws Exception {
+        Set<String> unasked = Set.of(WHOLE);
+        Set<String> recorded = choice.read().orElse(unasked);
+        if (!features.chosen(own).equals(unasked) || recorded.equals(unasked)) {
+            return false;
+        }
+        try {
+            features.replace(List.of(), own, recorded);
+        } catch (IOException refusal) {
+            LOG.error(
+                    "cannot install the features that the previous archive had, {}: {}",
+                    recorded,
+                    refusal.getMessage());
+            return false;
+        }
+        LOG.info("installing the features that the previous archive had: {}", recorded);
+        bundles.hold();
+        return true;
+    }
+
+    /** The features to take to another release. {@code kar:install --no-start} installs the whole without the user wanting it. */
+    private static Set<String> wanted(InstalledFeatures features, Release release) {
+        Set<String> names = new TreeSet<>(features.chosen(release));
+        if (!features.isStarted(release, WHOLE)) {
+            names.remove(WHOLE);
+        }
+        return names;
     }
 
     private void replace(InstalledFeatures features, Archives archives, boolean arrived) throws Exception {
@@ -89,9 +116,10 @@ final class Upgrades {
         if (holds(archives.installed(), last)) {
             names.remove(WHOLE);
         }
-        releases.stream().filter(release -> !release.equals(last)).forEach(old -> names.addAll(features.chosen(old)));
+        releases.stream().filter(release -> !release.equals(last)).forEach(old -> names.addAll(wanted(features, old)));
         names.remove(UPGRADE);
-        Files.deleteIfExists(keptChoice);
+        // The release that stays records its features anew.
+        choice.forget();
         try {
             change(features, archives, asked ? last : previous, names);
         } catch (IOException | RuntimeException refusal) {
@@ -105,6 +133,7 @@ final class Upgrades {
         List<Release> others = new ArrayList<>(features.releases());
         others.remove(release);
         features.replace(others, release, names);
+        bundles.hold();
         LOG.info("Quoin {} replaces {}, with the features {}", release, others, names);
         unfinished = "Quoin " + release + " has not replaced " + others + " yet; to finish: feature:install --upgrade "
                 + names.stream().map(name -> name + "/" + release).collect(Collectors.joining(" "));
@@ -152,15 +181,11 @@ final class Upgrades {
                 .findFirst();
     }
 
-    /** Called when this bundle stops. If it goes with its archive, prepares for the next archive. */
-    synchronized void leave(Archives archives) throws IOException {
-        if (choice.isEmpty() || !archives.isUninstalling()) {
-            return;
-        }
-        Files.write(keptChoice, choice);
+    /** If Karaf is uninstalling this release's archive, has it install the file of a replaced release next. */
+    synchronized void goBack(Archives archives) throws IOException {
         List<Archive> installed = archives.installed();
         Optional<Path> replaced = otherFile(installed);
-        if (lostItsFile(installed) && replaced.isPresent()) {
+        if (lostItsFile(installed) && replaced.isPresent() && archives.isUninstalling()) {
             LOG.info("going back to {}", replaced.get());
             // Karaf installs a watched file again when its time changes.
             Files.setLastModifiedTime(replaced.get(), FileTime.from(Instant.now()));

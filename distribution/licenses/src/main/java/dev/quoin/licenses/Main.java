@@ -72,8 +72,8 @@ public final class Main {
         Notices.write(home, libraries);
         Files.writeString(home.resolve("sbom.cdx.json"), Sbom.of(version, libraries, places));
         // Karaf's plugin adds the features' bundles later. They are all in system/.
-        Set<Library> forKaraf = Inventory.below(List.of(home.resolve("system"), kar), repository)
-                .keySet();
+        Set<Library> forKaraf =
+                Inventory.below(List.of(home.resolve("system")), repository).keySet();
         Notices.write(kar.resolve("META-INF"), terms(forKaraf, repository));
     }
 

@@ -94,10 +94,11 @@ final class KarafConfigTest {
         for (String pid : List.of("plain.Outer$Inner", "plain|a.b|1.0.0", "plain~x")) {
             put(pid, "'port': 1" + TYPES);
         }
-        // Quoin's feature must start SCR. Unless it is stopped here, Karaf often starts it by chance.
+        // Quoin's feature must start SCR.
         karaf.shell("kar:install --no-start "
                 + Path.of(System.getProperty("quoin.kar")).normalize().toUri()
-                + "; feature:stop scr; feature:install quoin-cluster-config");
+                + "; feature:install quoin-cluster-config");
+        karaf.installApplication();
         String[] plain = {"plain.Outer$Inner applied", "plain|a.b|1.0.0 applied", "plain~x applied"};
         awaitStatus("edited applied", "file local", "forced local", "gone applied", plain[0], plain[1], plain[2]);
 

@@ -3,6 +3,7 @@ package dev.quoin.itests.osgi;
 import dev.quoin.itests.support.KarafJava;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
+import dev.quoin.itests.support.TestJar;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
 
 /** Karaf as it is published, in a process of its own, without any Maven repository but its own directories. */
 final class KarafContainer implements AutoCloseable {
+    /** The bundle of {@link #installApplication}. */
+    static final String APPLICATION = "com.example.shop";
+
     private static final Path ARCHIVE = Path.of(System.getProperty("quoin.containers"), "apache-karaf.tar.gz");
     private static final String CLIENT = "bin/client";
     private static final String USER = "karaf";
@@ -60,7 +64,8 @@ final class KarafContainer implements AutoCloseable {
         return new KarafContainer(home, shellPort);
     }
 
-    private static void append(Path home, String file, String... lines) throws IOException {
+    /** Adds settings to a file in {@code etc/}. */
+    static void append(Path home, String file, String... lines) throws IOException {
         Files.writeString(
                 home.resolve("etc").resolve(file), "\n" + String.join("\n", lines) + "\n", StandardOpenOption.APPEND);
     }
@@ -75,6 +80,21 @@ final class KarafContainer implements AutoCloseable {
     void deploy(Path file) throws IOException {
         Path whole = Files.copy(file, home.resolve(file.getFileName()));
         Files.move(whole, home.resolve("deploy").resolve(file.getFileName()));
+    }
+
+    /** Installs an application whose feature depends on {@code quoin-client}, of whichever release Karaf knows. */
+    void installApplication() throws IOException, InterruptedException {
+        Path bundle = TestJar.bundle(APPLICATION)
+                .headerLines("Import-Package: dev.quoin.client")
+                .write(home.resolve("shop.jar"));
+        Path features = Files.writeString(home.resolve("shop.xml"), """
+                <features name="shop" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
+                  <feature name="shop" version="1">
+                    <feature>quoin-client</feature>
+                    <bundle>%s</bundle>
+                  </feature>
+                </features>""".formatted(bundle.toUri()));
+        shell("feature:repo-add " + features.toUri() + "; feature:install shop");
     }
 
     /** Runs commands in Karaf's shell, waiting for it to come up, and returns what they printed. */

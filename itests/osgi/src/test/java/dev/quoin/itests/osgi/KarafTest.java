@@ -62,6 +62,7 @@ final class KarafTest {
         }
         assertThat(karaf.shell("bundle:list -s -t 0; feature:list -i; quoin:backend list"))
                 .contains("dev.quoin.server")
+                .containsPattern(Pattern.quote(System.getProperty("felix.scr.version")) + "\\W+org.apache.felix.scr")
                 .containsPattern("quoin-api-v3 .*The v3 gRPC API")
                 .containsPattern("xodus +yes")
                 .doesNotContain("dev.quoin.lib.log");
@@ -74,6 +75,8 @@ final class KarafTest {
     @Order(2)
     @Tag("long")
     void hasTheCommandsInItsOwnShell() throws Exception {
+        // It stays for the rest of the member's life.
+        karaf.installApplication();
         assertThat(karaf.shell("quoin:status")).containsPattern("state +serving");
         assertThat(karaf.shell("quoin:bundle --help")).contains("Usage: quoin bundle", "install");
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
@@ -138,7 +141,9 @@ final class KarafTest {
         // Not one of the keys that are compared: the first may still be put.
         await().atMost(Client.PATIENCE)
                 .until(() -> !client.tryPut("late", "yes").isOk());
-        assertThat(karaf.shell("bundle:list -s -t 0")).doesNotContain("dev.quoin");
+        assertThat(karaf.shell("bundle:list -s -t 0"))
+                .contains("dev.quoin.client")
+                .doesNotContain("dev.quoin.server");
         karaf.shell("feature:install quoin");
         client.putWhenServed("key/3", "3");
         assertThat(client.range("key/")).isEqualTo(Map.of("key/1", "1", "key/2", "2", "key/3", "3"));

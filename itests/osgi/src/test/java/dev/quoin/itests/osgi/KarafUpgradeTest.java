@@ -19,8 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** From the last release to this one and back, in each of the orders that Karaf's users take. */
+/** From the last release to this one and back, in each of the orders that Karaf's users take, beside an application. */
 @Tag("felix")
 @Tag("long")
 final class KarafUpgradeTest {
@@ -34,11 +36,14 @@ final class KarafUpgradeTest {
 
     private final int port = Ports.free();
     private KarafContainer karaf;
+    private Path storage;
+    private boolean application;
     private int writes;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         karaf = KarafContainer.unpacked(directory);
+        storage = directory.resolve("data/kar");
         karaf.configure(
                 MemberSettings.ENDPOINT,
                 Map.of(
@@ -57,10 +62,15 @@ final class KarafUpgradeTest {
         }
     }
 
-    @Test
-    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain() throws Exception {
+    /** Without an application, Quoin's bundles go with their archive. With one, some stay. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain(boolean withApplication) throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        if (withApplication) {
+            installApplication();
+        }
         karaf.shell("feature:install quoin-oidc quoin-deploy");
 
         deploy(NEW_KAR, "new");
@@ -70,8 +80,7 @@ final class KarafUpgradeTest {
         awaitOnly(NEW, MORE);
 
         Files.delete(file("new"));
-        // That release cannot read which features were chosen.
-        awaitOnly(OLD, List.of("quoin"));
+        awaitOnly(OLD, MORE);
         assertThat(archives()).containsExactly("old");
     }
 
@@ -79,6 +88,7 @@ final class KarafUpgradeTest {
     void aSmallMemberStaysSmallWhicheverArchiveIsRemovedFirst() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        installApplication();
         karaf.shell(TRIM);
 
         deploy(NEW_KAR, "new");
@@ -102,9 +112,55 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    void theFeaturesStayIfTheArchiveIsRemovedFirstFromAnotherStorage() throws Exception {
+        karaf.close();
+        storage = karaf.home().resolve("archives");
+        KarafContainer.append(karaf.home(), "org.apache.karaf.kar.cfg", "karStorage=${karaf.base}/archives");
+        KarafContainer.append(
+                karaf.home(),
+                "org.ops4j.pax.url.mvn.cfg",
+                "org.ops4j.pax.url.mvn.defaultRepositories=${karaf.home.uri}system@id=system@snapshots,"
+                        + "${karaf.base.uri}archives@id=archives@multi@snapshots");
+        KarafContainer.append(karaf.home(), "org.apache.karaf.features.cfg", "autoRefresh=false");
+        karaf = karaf.startedAgain();
+        deploy(NEW_KAR, "new");
+        awaitOnly(NEW, List.of("quoin"));
+        installApplication();
+        karaf.shell("feature:install quoin-oidc quoin-deploy");
+
+        remove("new");
+        deploy(NEW_KAR, "next");
+        awaitOnly(NEW, MORE);
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, MORE);
+    }
+
+    @Test
+    void aKarafWithoutAMemberOpensNoPortAndFoundsNone() throws Exception {
+        Path archive = Files.copy(NEW_KAR, karaf.home().resolve("first.kar"));
+        karaf.shell("kar:install --no-start " + archive.toUri() + "; feature:install quoin-singleton");
+        installApplication();
+        assertThat(karaf.shell("bundle:list -s -t 0 --no-format"))
+                .containsPattern("Active.*dev.quoin.singleton")
+                .doesNotContainPattern("Active.*dev.quoin.(endpoint|server)");
+
+        List<String> singleton = List.of("quoin-singleton");
+        karaf.shell("kar:uninstall first");
+        deploy(NEW_KAR, "new");
+        awaitBundles(NEW, singleton);
+        deploy(OLD_KAR, "old");
+        awaitBundles(OLD, singleton);
+        remove("new");
+        deploy(NEW_KAR, "next");
+        awaitBundles(NEW, singleton);
+        assertThat(karaf.home().resolve("quoin-data")).doesNotExist();
+    }
+
+    @Test
     void theArchiveIsReplacedWhileKarafIsStopped() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        installApplication();
         karaf.shell(TRIM);
 
         replaceWhileStopped("old", NEW_KAR, "new", NEW);
@@ -131,10 +187,10 @@ final class KarafUpgradeTest {
         // An offline Karaf often has only the bundles of the features that it runs.
         new Shell(karaf.home()).run("rm -r system/dev/quoin/rsa.discovery");
         karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
+        installApplication();
         awaitOnly(OLD, MORE);
 
-        // The features of 1.4.0 name no versions, so Karaf first starts bundles of both releases, and reports
-        // conflicts.
+        // Karaf may first report conflicts between the bundles of both releases.
         karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
         awaitOnly(NEW, MORE);
 
@@ -159,6 +215,11 @@ final class KarafUpgradeTest {
         awaitOnly(OLD, List.of("quoin"));
     }
 
+    private void installApplication() throws Exception {
+        karaf.installApplication();
+        application = true;
+    }
+
     private static String repository(String version) {
         return "feature:repo-add mvn:dev.quoin/features/" + version + "/xml/features";
     }
@@ -178,13 +239,22 @@ final class KarafUpgradeTest {
 
     /** What {@code kar:list} shows. */
     private List<String> archives() throws IOException {
-        try (Stream<Path> directories = Files.list(karaf.home().resolve("data/kar"))) {
+        try (Stream<Path> directories = Files.list(storage)) {
             return directories.map(path -> path.getFileName().toString()).toList();
         }
     }
 
-    /** Waits until all of Quoin's bundles are of one release and run, and checks its features and all earlier writes. */
+    /** Waits for a release, and checks that its member has all earlier writes. */
     private void awaitOnly(String version, List<String> features) {
+        awaitBundles(version, features);
+        try (Client client = new Client(port)) {
+            client.putWhenServed("key/" + writes++, version);
+            assertThat(client.range("key/")).hasSize(writes);
+        }
+    }
+
+    /** Waits until all of Quoin's bundles are of one release with these features, and they and the application run. */
+    private void awaitBundles(String version, List<String> features) {
         String spelled = version.replace('-', '.');
         Await.that("the release " + version).untilAsserted(() -> {
             String listed = karaf.shell("feature:list -r --no-format; bundle:list -s -t 0 --no-format");
@@ -193,11 +263,10 @@ final class KarafUpgradeTest {
                             features.stream().map(name -> name + " " + spelled).toList());
             assertThat(found(listed, "(?m)^ *\\d+\\s+(\\w+)\\s+\\d+\\s+(\\S+)\\s+dev\\.quoin\\."))
                     .containsOnly("Active " + spelled);
+            if (application) {
+                assertThat(listed).containsPattern("Active.*" + KarafContainer.APPLICATION);
+            }
         });
-        try (Client client = new Client(port)) {
-            client.putWhenServed("key/" + writes++, version);
-            assertThat(client.range("key/")).hasSize(writes);
-        }
     }
 
     private static List<String> found(String text, String pattern) {
