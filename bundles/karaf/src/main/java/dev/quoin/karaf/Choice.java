@@ -3,7 +3,6 @@ package dev.quoin.karaf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,8 +16,7 @@ record Choice(Path file) {
 
     void write(Set<String> names) throws IOException {
         if (!read().equals(Optional.of(names))) {
-            Path whole = Files.write(file.resolveSibling(file.getFileName() + ".tmp"), names);
-            Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.write(file, names);
         }
     }
 

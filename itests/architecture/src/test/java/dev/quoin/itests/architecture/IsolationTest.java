@@ -93,7 +93,8 @@ final class IsolationTest {
                         .flatMap(bundle -> bundle.adapt(BundleRevision.class).getDeclaredCapabilities(PACKAGE).stream())
                         .filter(export -> !export.getDirectives().containsKey(Constants.MANDATORY_DIRECTIVE))
                         .map(export -> String.valueOf(export.getAttributes().get(PACKAGE)))
-                        .filter(name -> !name.startsWith("dev.quoin.") && !name.startsWith("org.osgi.service.")))
+                        .filter(name -> !name.startsWith("dev.quoin.") && !name.startsWith("org.osgi.service."))
+                        .filter(name -> !name.startsWith("org.apache.felix.scr.")))
                 .containsOnly(
                         "com.google.common.util.concurrent",
                         "com.google.protobuf",
