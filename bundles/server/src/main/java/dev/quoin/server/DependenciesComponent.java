@@ -31,6 +31,7 @@ import dev.quoin.server.access.login.Authenticators;
 import dev.quoin.server.concurrent.ThreadExecutors;
 import dev.quoin.server.config.BoundBacklog;
 import dev.quoin.server.config.DiscoverySource;
+import dev.quoin.server.config.LazyService;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.providers.FrameworkProviders;
 import dev.quoin.server.providers.ProviderGuard;
@@ -43,6 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -60,6 +62,7 @@ public final class DependenciesComponent implements CallCounters, FilterSamples 
 
     private final RelayedMeters meters = new RelayedMeters();
     private final BoundBacklog backlog = new BoundBacklog();
+    private final BundleContext context;
     private final FilterChain filters;
     private final Authenticators authenticators;
     private final MemberDependencies dependencies;
@@ -90,6 +93,7 @@ public final class DependenciesComponent implements CallCounters, FilterSamples 
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     LogReaders logReaders) {
+        this.context = context;
         StartConditions conditions = StartConditions.of(context, providers.all().guard());
         BooleanSupplier started = () -> conditions.isMet(ServiceRoles.BUNDLES_STARTED);
         filters = FilterChain.inFramework(
@@ -134,12 +138,12 @@ public final class DependenciesComponent implements CallCounters, FilterSamples 
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindBacklog(RequestBacklog bound) {
-        backlog.bind(bound);
+    void bindBacklog(ServiceReference<RequestBacklog> bound) {
+        backlog.bind(new BoundBacklog.Registered(new LazyService<>(context, bound)));
     }
 
-    void unbindBacklog(RequestBacklog bound) {
-        backlog.unbind(bound);
+    void unbindBacklog(ServiceReference<RequestBacklog> bound) {
+        backlog.unbind(new BoundBacklog.Registered(new LazyService<>(context, bound)));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, updated = "bindFilter")

@@ -9,6 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** The backlog of the endpoint, which comes and goes while the member runs. Without an endpoint, no request waits. */
 public final class BoundBacklog {
 
+    /** The backlog of a registered endpoint. Those of one registration are equal. */
+    public record Registered(LazyService<RequestBacklog> service) implements RequestBacklog {
+        @Override
+        public CompletionStage<Void> whenRead() {
+            return service.ask(RequestBacklog::whenRead, CompletableFuture.<Void>completedFuture(null));
+        }
+    }
+
     private final AtomicReference<@Nullable RequestBacklog> bound = new AtomicReference<>();
 
     public void bind(RequestBacklog backlog) {
@@ -16,7 +24,7 @@ public final class BoundBacklog {
     }
 
     public void unbind(RequestBacklog backlog) {
-        bound.compareAndSet(backlog, null);
+        bound.updateAndGet(present -> backlog.equals(present) ? null : present);
     }
 
     /** See {@link RequestBacklog#whenRead}. */

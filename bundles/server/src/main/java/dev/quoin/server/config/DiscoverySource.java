@@ -37,10 +37,7 @@ public final class DiscoverySource {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Joining joining;
 
-    /**
-     * The service is fetched only when it is asked. The endpoint refers to the member's pages, and two threads that activate a cycle
-     * of components from different ends wait for each other for ever.
-     */
+    /** It is used as a {@link LazyService}. */
     @Reference(service = PortsOpen.class, cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ServiceReference<PortsOpen> ports;
 
@@ -87,17 +84,9 @@ public final class DiscoverySource {
 
     public boolean portsAreOpen() {
         ServiceReference<PortsOpen> reference = ports;
-        if (reference == null || context == null) {
-            return false;
-        }
-        try {
-            PortsOpen present = context.getService(reference);
-            boolean open = present != null && present.getAsBoolean();
-            context.ungetService(reference);
-            return open;
-        } catch (IllegalStateException stopped) {
-            return false;
-        }
+        return reference != null
+                && context != null
+                && new LazyService<>(context, reference).ask(PortsOpen::getAsBoolean, false);
     }
 
     /** Asks once for a learner's promotion. */
