@@ -111,6 +111,8 @@ final class SettingsTest {
     @Test
     void everyPidIsCheckedAndKnowsEveryKeyThatItsComponentsDescribe() throws Exception {
         Map<String, Map<String, Object>> described = describedDefaults();
+        // Its bundle reads it unchecked, because the offline tools run that bundle without the check.
+        assertThat(described.remove("dev.quoin.encryption")).containsOnlyKeys("encryption-key-file");
         assertThat(described).hasSize(7);
         try (QuoinFramework framework = QuoinFramework.installed(data, port, "runtime")) {
             for (Map.Entry<String, Map<String, Object>> configuration : described.entrySet()) {
