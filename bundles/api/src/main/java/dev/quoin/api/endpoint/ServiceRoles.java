@@ -3,7 +3,8 @@ package dev.quoin.api.endpoint;
 /**
  * The values of the service property {@code quoin.role}, which distinguishes services that share a general-purpose
  * interface. The launcher and the test kits run outside the OSGi framework, so their services use JDK interfaces. Each
- * constant's description gives the interface, the provider and the purpose of the service.
+ * constant's description gives the interface, the provider and the purpose of the service. Quoin's own bundles use a
+ * few further values among themselves.
  */
 public final class ServiceRoles {
     /** The name of the service property. */

@@ -54,7 +54,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One member on loopback, whose log a test writes. As in release {@code 009135ff}, a term or request ID of 0 matches any. */
+/** One member on loopback, whose log a test writes. A term or request ID of 0 matches any. */
 final class SimulatedCluster implements AutoCloseable {
 
     private static final int BATCH_ENTRIES_MAX = 3;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clusters that earlier operators have created. */
 final class EarlierReleaseTest extends ClusterFixture {
-    /** What release a66e5eef records for {@link #CLAIMS}. */
+    /** What an operator from before 1.0.0 has recorded for {@link #CLAIMS}. */
     private static final String TEMPLATE = "d426936b-d11e-386c-bef7-68d426af480b";
 
     @Test
