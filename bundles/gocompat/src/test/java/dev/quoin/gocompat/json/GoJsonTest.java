@@ -13,6 +13,16 @@ class GoJsonTest {
     }
 
     @Test
+    void aLongTextIsEscapedAlikeAtEveryPosition() {
+        String special = "\"" + Character.toString(0x1f600) + (char) 0xdc80 + "<";
+        String escaped = "\\\"" + Character.toString(0x1f600) + "\\ufffd\\u003c";
+        for (int length = 0; length < 2_100; length++) {
+            String plain = "a".repeat(length);
+            assertThat(GoJson.quote(plain + special + plain)).isEqualTo('"' + plain + escaped + plain + '"');
+        }
+    }
+
+    @Test
     void aPartMayEndWithinASurrogatePair() {
         String pair = Character.toString(0x1f600);
         String text = pair + (char) 0xdc80;
