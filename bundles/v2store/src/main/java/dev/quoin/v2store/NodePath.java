@@ -2,31 +2,36 @@ package dev.quoin.v2store;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 
 /** Slash-separated paths of nodes. */
 final class NodePath {
 
     static final String ROOT = "/";
 
-    /** Order of names: that of their UTF-8 bytes, which is that of their code points. */
-    static final Comparator<String> ORDER = (a, b) -> {
-        int length = Math.min(a.length(), b.length());
-        for (int i = 0; i < length; i++) {
-            char x = a.charAt(i);
-            char y = b.charAt(i);
-            if (x != y) {
-                boolean xPaired = Character.isSurrogate(x);
-                return xPaired == Character.isSurrogate(y) ? Character.compare(x, y) : xPaired ? 1 : -1;
-            }
-        }
-        return Integer.compare(a.length(), b.length());
-    };
+    private static final int SURROGATES = Character.MAX_SURROGATE - Character.MIN_SURROGATE + 1;
+    private static final int ABOVE_SURROGATES = Character.MAX_VALUE - Character.MAX_SURROGATE;
+    private static final int IN_ORDER_DIGITS = 20;
 
     private NodePath() {}
+
+    /**
+     * A string whose natural order is etcd's order of names: that of their UTF-8 bytes, which is that of their code points.
+     * It is the name itself, except that surrogates change places with the characters above them.
+     */
+    static String sortKey(String name) {
+        char[] chars = name.toCharArray();
+        boolean moved = false;
+        for (int i = 0; i < chars.length; i++) {
+            char c = chars[i];
+            if (c >= Character.MIN_SURROGATE) {
+                chars[i] = (char) (c <= Character.MAX_SURROGATE ? c + ABOVE_SURROGATES : c - SURROGATES);
+                moved = true;
+            }
+        }
+        return moved ? new String(chars) : name;
+    }
 
     /** The shortest absolute path that means the same: no empty names, no dots. */
     static String clean(String path) {
@@ -55,7 +60,8 @@ final class NodePath {
 
     /** The in-order key that is made at an index. */
     static String inOrder(String directory, long index) {
-        return directory + "/" + String.format(Locale.ROOT, "%020d", index);
+        String digits = Long.toUnsignedString(index);
+        return directory + "/" + "0".repeat(IN_ORDER_DIGITS - digits.length()) + digits;
     }
 
     /** The last name; of a clean path. */

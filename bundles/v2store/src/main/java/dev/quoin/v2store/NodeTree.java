@@ -81,7 +81,7 @@ final class NodeTree {
         walk(node, this::removed);
         TreeNode parent = node.parent;
         if (parent != null && parent.children != null) {
-            parent.children.remove(NodePath.name(node.path));
+            parent.children.remove(node.key());
         }
     }
 
@@ -113,8 +113,9 @@ final class NodeTree {
         for (String name : NodePath.names(path)) {
             node = node == null ? null : node.child(name);
             prefixChars += 1 + name.length();
-            prefixJson += 1 + Footprint.json(name);
-            charBytes = name.chars().anyMatch(c -> c > 0xff) ? 2 : charBytes;
+            int nameSize = TextSize.of(name);
+            prefixJson += 1 + TextSize.json(nameSize);
+            charBytes = Math.max(charBytes, TextSize.charBytes(nameSize));
             if (node == null) {
                 bytes += Footprint.quota(prefixJson);
                 heap += Footprint.directoryHeap(prefixChars * charBytes, name);

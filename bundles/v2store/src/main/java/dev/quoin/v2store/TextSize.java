@@ -54,8 +54,13 @@ final class TextSize {
         return Math.abs((long) size);
     }
 
+    /** Returns the bytes that each character of a text of this packed size takes on the heap. */
+    static int charBytes(int size) {
+        return size < 0 ? 2 : 1;
+    }
+
     /** Returns the bytes that a text of this packed size takes on the heap. */
     static long heap(String text, int size) {
-        return STRING_OBJECT_BYTES + HeapSizes.array((size < 0 ? 2L : 1L) * text.length());
+        return STRING_OBJECT_BYTES + HeapSizes.array((long) charBytes(size) * text.length());
     }
 }

@@ -21,7 +21,7 @@ final class TreeNode {
     @Nullable
     TreeNode parent;
 
-    /** Children by name, or null for a file. */
+    /** Children by the {@link NodePath#sortKey} of their names, or null for a file. */
     final @Nullable NavigableMap<String, TreeNode> children;
 
     long modifiedIndex;
@@ -36,7 +36,7 @@ final class TreeNode {
 
     TreeNode(String path, boolean directory, String value, long createdIndex, long expirationNanos) {
         this.path = path;
-        this.children = directory ? new TreeMap<>(NodePath.ORDER) : null;
+        this.children = directory ? new TreeMap<>() : null;
         this.value = value;
         this.valueSize = TextSize.of(value);
         this.createdIndex = createdIndex;
@@ -49,8 +49,13 @@ final class TreeNode {
         if (children == null) {
             throw new IllegalStateException(path + " is not a directory");
         }
-        children.put(NodePath.name(child.path), child);
+        children.put(child.key(), child);
         child.parent = this;
+    }
+
+    /** The node's key among its parent's {@link #children}. */
+    String key() {
+        return NodePath.sortKey(NodePath.name(path));
     }
 
     boolean isDirectory() {
@@ -64,7 +69,7 @@ final class TreeNode {
     /** The child of this name, or null; of a directory. */
     @Nullable
     TreeNode child(String name) {
-        return children == null ? null : children.get(name);
+        return children == null ? null : children.get(NodePath.sortKey(name));
     }
 
     /** What clients see of the node, without children. */

@@ -86,23 +86,26 @@ public final class Form {
         if (text.indexOf('%') < 0) {
             return plusIsSpace ? text.replace('+', ' ') : text;
         }
-        StringBuilder out = new StringBuilder(text.length());
+        // Decoded in place: the result is never ahead of the input.
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        int length = 0;
         int at = 0;
-        while (at < text.length()) {
-            char c = text.charAt(at);
+        while (at < bytes.length) {
+            byte c = bytes[at];
             if (c != '%') {
-                out.append(plusIsSpace && c == '+' ? ' ' : c);
+                bytes[length++] = plusIsSpace && c == '+' ? (byte) ' ' : c;
                 at++;
-            } else if (at + 2 < text.length()
-                    && HexFormat.isHexDigit(text.charAt(at + 1))
-                    && HexFormat.isHexDigit(text.charAt(at + 2))) {
-                out.append((char) HexFormat.fromHexDigits(text, at + 1, at + 3));
+            } else if (at + 2 < bytes.length
+                    && HexFormat.isHexDigit(bytes[at + 1])
+                    && HexFormat.isHexDigit(bytes[at + 2])) {
+                bytes[length++] =
+                        (byte) (HexFormat.fromHexDigit(bytes[at + 1]) << 4 | HexFormat.fromHexDigit(bytes[at + 2]));
                 at += 3;
             } else {
                 String escape = text.substring(at, Math.min(text.length(), at + 3));
                 throw new HttpError(400, "invalid URL escape \"" + escape + "\"");
             }
         }
-        return out.toString();
+        return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
     }
 }

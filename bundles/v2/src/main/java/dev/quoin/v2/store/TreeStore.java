@@ -76,8 +76,9 @@ public final class TreeStore implements KeyStore {
     /** Levels below the root directory of the keys. */
     private static int depth(ByteString path) {
         int depth = 0;
-        for (int i = 1; i < path.size(); i++) {
-            depth += path.byteAt(i) == '/' ? 1 : 0;
+        byte[] bytes = path.toByteArray();
+        for (int i = 1; i < bytes.length; i++) {
+            depth += bytes[i] == '/' ? 1 : 0;
         }
         return depth;
     }
