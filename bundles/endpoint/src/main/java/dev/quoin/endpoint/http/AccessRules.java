@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.AsciiString;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
@@ -31,8 +32,11 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
      */
     private static final Pattern SCRIPT = Pattern.compile("/console/(?:[a-z]+/)?[A-Za-z0-9.]+\\.js");
 
-    private static final String METHODS = "POST, GET, OPTIONS, PUT, DELETE";
-    private static final String HEADERS = "accept, content-type, authorization";
+    private static final AsciiString ALLOW_METHODS = new AsciiString("Access-Control-Allow-Methods");
+    private static final AsciiString ALLOW_ORIGIN = new AsciiString("Access-Control-Allow-Origin");
+    private static final AsciiString ALLOW_HEADERS = new AsciiString("Access-Control-Allow-Headers");
+    private static final AsciiString METHODS = new AsciiString("POST, GET, OPTIONS, PUT, DELETE");
+    private static final AsciiString HEADERS = new AsciiString("accept, content-type, authorization");
 
     /** The rules of a client port. A browser may also use the host names of the member's {@code advertised} URLs. */
     public static AccessRules clients(
@@ -53,12 +57,13 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
      * <p>A reverse proxy replaces {@code Host} by default, and without TLS a browser does not say that a request is for its page's own
      * origin. If the page proves that instead, {@code Origin} has the name under which the browser uses the port, and must pass too.
      */
-    Optional<WebPages.Refusal> pageRefusal(HttpRequest request, boolean secure) {
-        HttpHeaders headers = request.headers();
-        Optional<WebPages.Refusal> refusal = pages.refusal(headers::get, secure);
+    Optional<WebPages.Refusal> pageRefusal(RequestHead head, boolean secure) {
+        Optional<WebPages.Refusal> refusal = pages.refusal(head, secure);
         if (!cors || refusal.isEmpty() || refusal.get().rebound()) {
             return refusal;
         }
+        HttpRequest request = head.message();
+        HttpHeaders headers = request.headers();
         if (request.method().equals(HttpMethod.GET)
                 && SCRIPT.matcher(request.uri()).matches()) {
             return pages.refusal(name -> name.equals("origin") ? null : headers.get(name), secure);
@@ -89,10 +94,10 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
         return refusal.text() + (cors ? " To allow it, add its origin to --cors, as SCHEME://HOST:PORT.\n" : "\n");
     }
 
-    void addHeaders(HttpHeaders response, HttpHeaders request) {
-        String origin = request.get(HttpHeaderNames.ORIGIN);
+    void addHeaders(HttpHeaders response, RequestHead request) {
+        String origin = request.get("origin");
         boolean all = pages.origins().contains("*");
-        boolean browser = WebPages.isFromBrowser(request::get);
+        boolean browser = WebPages.isFromBrowser(request);
         if (browser && !all && origin == null) {
             // Without TLS, a foreign page's image or script looks like a user's own request. The browser withholds it.
             response.add("Cross-Origin-Resource-Policy", "same-origin");
@@ -106,8 +111,8 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
     }
 
     private static void allow(HttpHeaders response, String origin) {
-        response.add("Access-Control-Allow-Methods", METHODS);
-        response.add("Access-Control-Allow-Origin", origin);
-        response.add("Access-Control-Allow-Headers", HEADERS);
+        response.add(ALLOW_METHODS, METHODS);
+        response.add(ALLOW_ORIGIN, origin);
+        response.add(ALLOW_HEADERS, HEADERS);
     }
 }

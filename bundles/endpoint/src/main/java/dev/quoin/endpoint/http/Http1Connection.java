@@ -71,6 +71,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private final HttpSite site;
     private final Channel channel;
     private final @Nullable SSLSession session;
+    private final RemoteSide remote;
     private final boolean probeOnly;
     /** The {@link HttpRequest} heads and body {@link Part}s that were read ahead. */
     private final Queue<Object> waiting = new ArrayDeque<>();
@@ -102,6 +103,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         this.site = site;
         this.channel = channel;
         this.session = session;
+        this.remote = new RemoteSide(site.listener(), channel, session);
         this.probeOnly = ProbeConnections.includes(channel);
         TransferLimits limits = site.limits();
         this.unserved = limits.charge(channel);
@@ -200,13 +202,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
                 return;
             }
             inBody = true;
-            if (head.decoderResult().isFailure() || IncomingRequest.size(head) > KEPT_HEAD_BYTES_MAX) {
+            long size = RequestHead.size(head);
+            if (head.decoderResult().isFailure() || size > KEPT_HEAD_BYTES_MAX) {
                 keptBytes = Math.max(keptBytes, partial.bytes());
             }
             partial.completed();
             if (!closing) {
                 waiting.add(head);
-                waitingBytes += IncomingRequest.size(head);
+                waitingBytes += size;
             }
         }
         if (message instanceof HttpContent content) {
@@ -246,9 +249,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     private void take(Object message) {
         if (message instanceof HttpRequest head) {
-            waitingBytes -= IncomingRequest.size(head);
+            RequestHead taken = RequestHead.of(head);
+            waitingBytes -= taken.size();
             timer.run(false);
-            Turn next = new Turn(head);
+            Turn next = new Turn(taken);
             turn = next;
             if (next.request.begin() && HttpUtil.is100ContinueExpected(head)) {
                 context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
@@ -283,13 +287,13 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         private @Nullable SmallChunks smallChunks;
         private @Nullable Future<?> pipelineTimeout;
 
-        Turn(HttpRequest head) {
-            this.head = head;
+        Turn(RequestHead taken) {
+            this.head = taken.message();
             this.keepAlive = !probeOnly
                     && head.decoderResult().isSuccess()
                     && HttpUtil.isKeepAlive(head)
-                    && IncomingRequest.size(head) <= KEPT_HEAD_BYTES_MAX;
-            this.request = new IncomingRequest(site, this, head);
+                    && taken.size() <= KEPT_HEAD_BYTES_MAX;
+            this.request = new IncomingRequest(site, this, taken);
         }
 
         @Override
@@ -300,6 +304,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         @Override
         public @Nullable SSLSession session() {
             return session;
+        }
+
+        @Override
+        public RemoteSide remote() {
+            return remote;
         }
 
         @Override

@@ -48,6 +48,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler handler;
     private final Channel channel;
     private final @Nullable SSLSession session;
+    private final RemoteSide remote;
     private final boolean besideGrpc;
     private final Http2Connection.PropertyKey key;
     private final StallTimer idle;
@@ -69,6 +70,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         this.handler = handler;
         this.channel = channel;
         this.session = session;
+        this.remote = new RemoteSide(site.listener(), channel, session);
         this.besideGrpc = besideGrpc;
         this.windows = ReceiveWindows.of(channel, handler, site.limits());
         this.key = handler.connection().newKey();
@@ -224,7 +226,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             this.ctx = ctx;
             this.stream = stream;
             this.bodiless = bodiless;
-            this.request = new IncomingRequest(site, this, head);
+            this.request = new IncomingRequest(site, this, RequestHead.of(head));
         }
 
         void followWait() {
@@ -262,6 +264,11 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         @Override
         public @Nullable SSLSession session() {
             return session;
+        }
+
+        @Override
+        public RemoteSide remote() {
+            return remote;
         }
 
         @Override

@@ -7,13 +7,12 @@ import dev.quoin.calls.Refusals;
 import dev.quoin.common.errors.SafeCaller;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,9 +30,12 @@ final class HttpExchange implements HttpResponder {
     private static final Map<String, String> ERROR_HEADERS =
             Map.of("Content-Type", "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
 
+    private static final AsciiString DATE = new AsciiString("Date");
+    private static final AsciiString CONTENT_LENGTH = new AsciiString("Content-Length");
+
     private final HttpSite site;
     private final Transport transport;
-    private final HttpRequest request;
+    private final RequestHead request;
     private final ResponseQueue out;
     private final RequestMemory memory;
     private final Runnable begun;
@@ -48,7 +50,7 @@ final class HttpExchange implements HttpResponder {
     private boolean disconnected;
 
     /** {@code begun} is run on the event loop when the response begins. */
-    HttpExchange(HttpSite site, Transport transport, HttpRequest request, RequestMemory memory, Runnable begun) {
+    HttpExchange(HttpSite site, Transport transport, RequestHead request, RequestMemory memory, Runnable begun) {
         this.memory = memory;
         this.site = site;
         this.transport = transport;
@@ -119,7 +121,7 @@ final class HttpExchange implements HttpResponder {
     @Override
     public WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
         HttpResponse head = head(101, headers);
-        String refusal = WebSocketSession.handshake(request, head.headers());
+        String refusal = WebSocketSession.handshake(request.message(), head.headers());
         claim();
         WebSocketSession session =
                 new WebSocketSession(site.limits(), transport, out, memory.open(Charge.Kind.REQUEST), listener);
@@ -158,7 +160,7 @@ final class HttpExchange implements HttpResponder {
 
     @Override
     public String requestTarget() {
-        return RequestParser.relative(request.uri());
+        return RequestParser.relative(request.message().uri());
     }
 
     @Override
@@ -196,8 +198,8 @@ final class HttpExchange implements HttpResponder {
         out.onLoop(begun);
         int status = head.status().code();
         boolean bodiless = status == 204 || status == 304;
-        if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
-            head.headers().set("Content-Length", body.length);
+        if (!bodiless && !head.headers().contains(CONTENT_LENGTH)) {
+            head.headers().set(CONTENT_LENGTH, bytes(Integer.toString(body.length)));
         }
         boolean taken = out.offer(
                 head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body), freed, !isRead());
@@ -213,11 +215,11 @@ final class HttpExchange implements HttpResponder {
     }
 
     private boolean isRead() {
-        return request.method().equals(HttpMethod.GET) || isHead();
+        return request.message().method().equals(HttpMethod.GET) || isHead();
     }
 
     private boolean isHead() {
-        return request.method().equals(HttpMethod.HEAD);
+        return request.message().method().equals(HttpMethod.HEAD);
     }
 
     private HttpResponse head(int status, Map<String, String> given) {
@@ -225,13 +227,20 @@ final class HttpExchange implements HttpResponder {
         HttpHeaders headers = head.headers();
         AccessRules rules = cors;
         if (rules != null) {
-            rules.addHeaders(headers, request.headers());
+            rules.addHeaders(headers, request);
         }
-        given.forEach(headers::set);
-        if (!headers.contains(HttpHeaderNames.DATE)) {
-            headers.set("Date", site.date().now());
+        for (Map.Entry<String, String> header : given.entrySet()) {
+            headers.set(bytes(header.getKey()), bytes(header.getValue()));
+        }
+        if (!headers.contains(DATE)) {
+            headers.set(DATE, site.date().now());
         }
         return head;
+    }
+
+    /** Netty hashes, checks and writes this form as an array, but a string character by character. */
+    private static AsciiString bytes(String text) {
+        return new AsciiString(text.getBytes(StandardCharsets.ISO_8859_1), false);
     }
 
     private final class Body implements HttpBody {

@@ -16,7 +16,6 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +24,9 @@ import org.jspecify.annotations.Nullable;
  * while it waits for memory, its body is not read, or is spooled. Confined to the connection's event loop.
  */
 final class IncomingRequest implements CallScope.Call {
-    /** The heap overhead of one header or query parameter. */
-    private static final int ENTRY_BYTES = 64;
-
     private final Transport transport;
     private final HttpRequest head;
+    private final long headBytes;
     private final TransferLimits limits;
     private final HttpExchange exchange;
     private final Router router;
@@ -48,9 +45,10 @@ final class IncomingRequest implements CallScope.Call {
     private boolean complete;
     private boolean closed;
 
-    IncomingRequest(HttpSite site, Transport transport, HttpRequest head) {
+    IncomingRequest(HttpSite site, Transport transport, RequestHead head) {
         this.transport = transport;
-        this.head = head;
+        this.head = head.message();
+        this.headBytes = head.size();
         this.limits = site.limits();
         var parsed = Router.parse(site, transport, head);
         Charge own = limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed));
@@ -62,17 +60,6 @@ final class IncomingRequest implements CallScope.Call {
         this.gate = site.paths().gate();
         this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, this::stalled);
         timer.excuseIf(this::stallsForASecond);
-    }
-
-    /** The bytes of a request's target and headers. */
-    static long size(HttpRequest head) {
-        long bytes = head.uri().length();
-        bytes += ENTRY_BYTES * Math.min(head.uri().chars().filter(c -> c == '&').count(), RequestParser.PARAMETERS_MAX);
-        for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
-            Map.Entry<CharSequence, CharSequence> header = headers.next();
-            bytes += header.getKey().length() + header.getValue().length() + ENTRY_BYTES;
-        }
-        return bytes;
     }
 
     HttpExchange exchange() {
@@ -110,7 +97,7 @@ final class IncomingRequest implements CallScope.Call {
         if (!router.admit()) {
             return false;
         }
-        if (!memory.admit(size(head))) {
+        if (!memory.admit(headBytes)) {
             refuse();
         } else if (!memory.waits() && !waitsAtGate()) {
             route();

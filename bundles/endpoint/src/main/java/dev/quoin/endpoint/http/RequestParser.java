@@ -1,16 +1,12 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.endpoint.tls.RemoteAddress;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -37,23 +33,18 @@ final class RequestParser {
     }
 
     /** A request with an empty body. Throws {@link IllegalArgumentException} if its target is malformed. */
-    static HttpRequest head(
-            io.netty.handler.codec.http.HttpRequest request, String listener, SocketAddress remote, String commonName) {
-        QueryStringDecoder address = new QueryStringDecoder(relative(request.uri()));
-        Map<String, List<String>> headers = new HashMap<>();
-        request.headers()
-                .forEach(header -> headers.computeIfAbsent(
-                                header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
-                        .add(header.getValue()));
+    static HttpRequest head(RequestHead head, String listener, String remoteAddress, String commonName) {
+        QueryStringDecoder address =
+                new QueryStringDecoder(relative(head.message().uri()));
         return new HttpRequest(
-                request.method().name(),
+                head.message().method().name(),
                 address.path(),
                 parameters(address.rawQuery()),
-                headers,
+                head.headers(),
                 NO_BODY,
                 listener,
-                RemoteAddress.text(remote),
-                isForwarded(headers) ? "" : commonName);
+                remoteAddress,
+                isForwarded(head.headers()) ? "" : commonName);
     }
 
     /** On a request that a proxy has forwarded, the certificate is the proxy's, and does not identify the client. */
@@ -64,6 +55,9 @@ final class RequestParser {
     /** As in Go, a pair with a malformed escape is left out. */
     private static Map<String, List<String>> parameters(String query) {
         Map<String, List<String>> parameters = new LinkedHashMap<>();
+        if (query.isEmpty()) {
+            return parameters;
+        }
         String[] pairs = query.split("&", PARAMETERS_MAX + 1);
         for (int i = 0; i < Math.min(pairs.length, PARAMETERS_MAX); i++) {
             int equals = pairs[i].indexOf('=');

@@ -11,13 +11,12 @@ import dev.quoin.calls.ReadinessGate;
 import dev.quoin.common.browser.WebPages;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.endpoint.connection.Limit;
-import dev.quoin.endpoint.tls.ClientCertificates;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +32,7 @@ final class Router {
 
     private final HttpSite site;
     private final Transport transport;
-    private final io.netty.handler.codec.http.HttpRequest head;
+    private final RequestHead head;
     private final HttpExchange exchange;
     private final Predicate<CallScope> enter;
     private final @Nullable HttpRequest parsed;
@@ -45,7 +44,7 @@ final class Router {
     Router(
             HttpSite site,
             Transport transport,
-            io.netty.handler.codec.http.HttpRequest head,
+            RequestHead head,
             @Nullable HttpRequest parsed,
             HttpExchange exchange,
             Predicate<CallScope> enter) {
@@ -58,18 +57,12 @@ final class Router {
     }
 
     /** The request without its body; null if it is malformed. */
-    static @Nullable HttpRequest parse(
-            HttpSite site, Transport transport, io.netty.handler.codec.http.HttpRequest head) {
+    static @Nullable HttpRequest parse(HttpSite site, Transport transport, RequestHead head) {
+        RemoteSide remote = transport.remote();
         try {
-            return head.decoderResult().isFailure()
+            return head.message().decoderResult().isFailure()
                     ? null
-                    : RequestParser.head(
-                            head,
-                            site.listener(),
-                            transport.channel().remoteAddress(),
-                            site.listener().equals("peer")
-                                    ? ClientCertificates.peerName(transport.session())
-                                    : ClientCertificates.commonName(transport.session()));
+                    : RequestParser.head(head, site.listener(), remote.address(), remote.commonName());
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -100,17 +93,17 @@ final class Router {
 
     /** Returns false, after answering, if the request is malformed or its host or web page is not allowed. */
     boolean admit() {
-        if (head.decoderResult().cause() instanceof TooLongFrameException) {
+        if (head.message().decoderResult().cause() instanceof TooLongFrameException) {
             site.limits().meters().refused(Limit.HEADER_SIZE);
             exchange.fail(431, "431 Request Header Fields Too Large");
             return false;
         }
-        if (head.decoderResult().isFailure()) {
+        if (head.message().decoderResult().isFailure()) {
             exchange.fail(400, "400 Bad Request");
             return false;
         }
         AccessRules access = site.access();
-        String host = head.headers().get(HttpHeaderNames.HOST, "");
+        String host = Objects.requireNonNullElse(head.get("host"), "");
         if (transport.session() == null && !access.admitsHost(host)) {
             String shown = host.substring(0, Math.min(host.length(), LOGGED_HOST_LENGTH_MAX));
             LOG.atWarn().addKeyValue("host", shown).log("rejecting HTTP request to prevent DNS rebinding attacks");
@@ -155,6 +148,9 @@ final class Router {
             return false;
         }
         ReadinessGate gate = site.paths().gate();
+        if (!gate.closed() && !gate.replacing()) {
+            return false;
+        }
         PathTable.Entry entry = site.paths().find(site.listener(), request.path());
         if (entry == null) {
             return gate.replacing() && !isProbe(request);
@@ -202,24 +198,32 @@ final class Router {
         if (isPreflight()) {
             exchange.respond(200, Map.of(), new byte[0]);
         } else if (!clean.equals(request.path())) {
-            redirect(CleanPath.location(clean, head.uri()));
+            redirect(CleanPath.location(clean, head.message().uri()));
         } else {
             handle(RequestParser.withBody(request, body));
         }
     }
 
     private static boolean isProbe(HttpRequest request) {
-        return PROBES.stream().anyMatch(request.path()::startsWith);
+        return isProbe(request.path());
+    }
+
+    private static boolean isProbe(String target) {
+        for (String probe : PROBES) {
+            if (target.startsWith(probe)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a request that is not parsed yet reads a health page. */
     static boolean isProbe(io.netty.handler.codec.http.HttpRequest head) {
-        return (head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD))
-                && PROBES.stream().anyMatch(head.uri()::startsWith);
+        return (head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD)) && isProbe(head.uri());
     }
 
     private boolean isPreflight() {
-        return site.access().cors() && head.method().equals(HttpMethod.OPTIONS);
+        return site.access().cors() && head.message().method().equals(HttpMethod.OPTIONS);
     }
 
     private void handle(HttpRequest request) {
@@ -242,7 +246,7 @@ final class Router {
             }
         } else if (reason.isEmpty() && paths.find(site.listener(), request.path() + "/") != null) {
             // As Go's ServeMux does for a subtree that is named without its slash.
-            redirect(CleanPath.location(request.path() + "/", head.uri()));
+            redirect(CleanPath.location(request.path() + "/", head.message().uri()));
         } else if (reason.isEmpty()) {
             exchange.fail(404, "404 page not found\n");
         } else if (reason.equals(CallScopes.STOPPING) && !isProbe(request)) {
@@ -268,7 +272,9 @@ final class Router {
                 .replace(">", "&gt;")
                 .replace("\"", "&#34;")
                 .replace("'", "&#39;");
-        String body = head.method().equals(HttpMethod.GET) ? "<a href=\"" + link + "\">Moved Permanently</a>.\n\n" : "";
+        String body = head.message().method().equals(HttpMethod.GET)
+                ? "<a href=\"" + link + "\">Moved Permanently</a>.\n\n"
+                : "";
         exchange.respond(
                 301,
                 Map.of("Location", location, "Content-Type", "text/html; charset=utf-8"),

@@ -17,6 +17,8 @@ interface Transport {
     @Nullable
     SSLSession session();
 
+    RemoteSide remote();
+
     /** Writes status and headers without flushing. The response to an upgrade has status 101. */
     void writeHead(HttpResponse head);
 

@@ -31,7 +31,7 @@ class AccessRulesTest {
             origin | GET /console/main.js        | http://own.test:8080 | sec-fetch-site=cross-site
             """)
     void aPageMustProveItsOriginAndUseAKnownName(String outcome, String line, String origin, String header) {
-        assertThat(CLIENTS.pageRefusal(request(line, origin, header), false)
+        assertThat(CLIENTS.pageRefusal(RequestHead.of(request(line, origin, header)), false)
                         .map(refusal -> refusal.rebound() ? "host" : "origin")
                         .orElse("passes"))
                 .isEqualTo(outcome);
@@ -40,8 +40,10 @@ class AccessRulesTest {
     @Test
     void theProofOpensNeitherAPeerPortNorAMetricsPort() {
         HttpRequest request = request("POST /raft", "http://10.0.0.1:8080", "quoin-same-origin=yes");
-        assertThat(AccessRules.PEERS.pageRefusal(request, false)).isPresent();
-        assertThat(CLIENTS.forMetrics().pageRefusal(request, false)).isPresent();
+        assertThat(AccessRules.PEERS.pageRefusal(RequestHead.of(request), false))
+                .isPresent();
+        assertThat(CLIENTS.forMetrics().pageRefusal(RequestHead.of(request), false))
+                .isPresent();
     }
 
     private static HttpRequest request(String line, String origin, String header) {

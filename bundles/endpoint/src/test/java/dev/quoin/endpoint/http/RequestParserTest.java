@@ -10,8 +10,6 @@ import dev.quoin.itests.support.Seeded;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +37,9 @@ final class RequestParserTest {
 
     private static HttpRequest parse(String target) {
         return RequestParser.head(
-                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, target),
+                RequestHead.of(new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, target)),
                 "client",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                "127.0.0.1:1",
                 "");
     }
 }
