@@ -18,7 +18,9 @@ public enum EtcdRelease {
     V3_6(CompatibilityLevel.V3_6),
     V3_7(CompatibilityLevel.V3_7);
 
-    private final String announced;
+    @SuppressWarnings("ImmutableEnumChecker") // a record of numbers
+    private final Version announced;
+
     private final CompatibilityLevel level;
 
     EtcdRelease(CompatibilityLevel level) {
@@ -26,7 +28,7 @@ public enum EtcdRelease {
     }
 
     EtcdRelease(String announced, CompatibilityLevel level) {
-        this.announced = announced;
+        this.announced = Version.parse(announced).orElseThrow();
         this.level = level;
     }
 
@@ -43,7 +45,7 @@ public enum EtcdRelease {
 
     /** The full version, such as 3.4.23. */
     public Version version() {
-        return Version.parse(announced).orElseThrow();
+        return announced;
     }
 
     /** The level whose formats and defaults apply. */

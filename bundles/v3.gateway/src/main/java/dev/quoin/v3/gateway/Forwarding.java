@@ -7,10 +7,12 @@ import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What of an HTTP request's headers and connection is passed on to the gRPC call. */
 final class Forwarding {
@@ -18,10 +20,12 @@ final class Forwarding {
     /** The WebSocket subprotocol that carries a token: {@code Bearer, <token>}. */
     static final String BEARER = "Bearer";
 
-    /** The metadata that etcd reads. Each is taken from the header {@code Grpc-Metadata-<name>}. */
-    private static final List<Metadata.Key<String>> METADATA = List.of(
-            key("token"), key("authorization"), key("hasleader"), key("client-api-version"), key("traceparent"));
+    /** The metadata that etcd reads, by the header {@code Grpc-Metadata-<name>} that each is taken from. */
+    private static final Map<String, Metadata.Key<String>> METADATA = Stream.of(
+                    "token", "authorization", "hasleader", "client-api-version", "traceparent")
+            .collect(Collectors.toMap(name -> "grpc-metadata-" + name, Forwarding::key));
 
+    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     private static final Metadata.Key<String> TRACEPARENT = key("traceparent");
     private static final Pattern BEARER_PREFIX = Pattern.compile("^Bearer[ ,] *");
@@ -32,8 +36,8 @@ final class Forwarding {
 
     static Metadata metadata(HttpRequest request) {
         Metadata metadata = new Metadata();
-        for (Metadata.Key<String> key : METADATA) {
-            put(metadata, key, request.header("grpc-metadata-" + key.name()));
+        for (Map.Entry<String, Metadata.Key<String>> header : METADATA.entrySet()) {
+            put(metadata, header.getValue(), request.header(header.getKey()));
         }
         put(metadata, TRACEPARENT, request.header("traceparent"));
         put(metadata, AUTHORIZATION, token(request));
@@ -41,7 +45,7 @@ final class Forwarding {
     }
 
     static CallOptions options(HttpRequest request) throws StatusException {
-        CallOptions options = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
+        CallOptions options = OPTIONS;
         if (!request.commonName().isEmpty() && isSameOrigin(request)) {
             options = options.withOption(CallerOptions.COMMON_NAME, request.commonName());
         }

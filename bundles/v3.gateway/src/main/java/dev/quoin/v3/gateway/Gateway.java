@@ -11,7 +11,6 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.grpc.protobuf.ProtoUtils;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Routes HTTP requests to gRPC calls. Requests arrive on Netty's event loops. */
@@ -29,7 +29,7 @@ final class Gateway {
     private static final Map<String, String> TEXT =
             Map.of("Content-Type", "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
 
-    private static final int RESPONSE_NESTING_MAX = 1024;
+    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
     private static final List<String> ESSENTIAL = List.of(
             "/deleterange",
             "/compaction",
@@ -73,12 +73,17 @@ final class Gateway {
         }
         String length = head.header("content-length");
         return route.streamsRequests()
-                || !length.matches("[0-9]{1,18}")
+                || !LENGTH.matcher(length).matches()
                 || Long.parseLong(length) > RequestDecoder.textBytesMax(target.messageBytesMax());
     }
 
     static boolean isEssential(HttpRequest head) {
-        return ESSENTIAL.stream().anyMatch(head.path()::endsWith);
+        for (String end : ESSENTIAL) {
+            if (head.path().endsWith(end)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static void fail(HttpResponder responder, Version version, Status status) {
@@ -143,12 +148,8 @@ final class Gateway {
                 throw stopped().asException();
             }
             Executor loop = currentLoop();
-            ClientCall<Message, Message> grpc = channel.newCall(
-                    route.method().toBuilder(
-                                    route.method().getRequestMarshaller(),
-                                    ProtoUtils.marshallerWithRecursionLimit(route.response(), RESPONSE_NESTING_MAX))
-                            .build(),
-                    Forwarding.options(request).withExecutor(loop));
+            ClientCall<Message, Message> grpc =
+                    channel.newCall(route.method(), Forwarding.options(request).withExecutor(loop));
             var context = new GatewayCall.Context(
                     route, target.version(), target.messageBytesMax(), responder.memory(), slots, loop, calls::remove);
             GatewayCall call = new GatewayCall(context, grpc, Forwarding.metadata(request), output);

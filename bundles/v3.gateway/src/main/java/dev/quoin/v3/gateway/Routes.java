@@ -12,6 +12,7 @@ import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.protobuf.ProtoUtils;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class Routes {
         }
     }
 
+    private static final int RESPONSE_NESTING_MAX = 1024;
     private static final Map<String, Route> ROUTES = new HashMap<>();
 
     static {
@@ -121,6 +123,12 @@ final class Routes {
 
     @SuppressWarnings("unchecked") // Requests are built from the method's own prototype.
     private static void add(String path, MethodDescriptor<? extends Message, ? extends Message> method, Version since) {
-        ROUTES.put(path, new Route((MethodDescriptor<Message, Message>) method, since));
+        MethodDescriptor<Message, Message> plain = (MethodDescriptor<Message, Message>) method;
+        Marshaller<Message> responses = ProtoUtils.marshallerWithRecursionLimit(
+                Route.prototype(plain.getResponseMarshaller()), RESPONSE_NESTING_MAX);
+        ROUTES.put(
+                path,
+                new Route(
+                        plain.toBuilder(plain.getRequestMarshaller(), responses).build(), since));
     }
 }

@@ -53,9 +53,10 @@ public final class JsonScanner {
     public int scan(byte[] bytes, int from, int to) throws JsonException {
         int at = from;
         while (at < to) {
-            int c = bytes[at] & 0xff;
-            boolean plainText = state == State.STRING && c >= ' ' && c != '"' && c != '\\';
-            if (plainText || step(c)) {
+            if (state == State.STRING) {
+                at = afterPlainText(bytes, at, to);
+            }
+            if (at < to && step(bytes[at] & 0xff)) {
                 at++;
             }
             if (state == State.AFTER_VALUE && depth == 0) {
@@ -63,6 +64,15 @@ public final class JsonScanner {
             }
         }
         return -1;
+    }
+
+    /** The index of the first byte in a string that is not simply a part of its text, or {@code to}. */
+    static int afterPlainText(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at < to && (bytes[at] & 0xff) >= ' ' && bytes[at] != '"' && bytes[at] != '\\') {
+            at++;
+        }
+        return at;
     }
 
     /** The input has ended before {@link #scan} found an end: only a number can end that way. */

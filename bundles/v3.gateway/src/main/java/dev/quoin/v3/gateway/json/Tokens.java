@@ -28,8 +28,9 @@ final class Tokens {
         end = start + 1;
         int c = kind();
         if (c == '"') {
+            end = JsonScanner.afterPlainText(json, end, limit);
             while (json[end] != '"') {
-                end += json[end] == '\\' ? 2 : 1;
+                end = JsonScanner.afterPlainText(json, end + 2, limit);
             }
             end++;
         } else if (c != '{' && c != '[' && c != '}' && c != ']') {
