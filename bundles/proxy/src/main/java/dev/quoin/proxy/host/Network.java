@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -82,13 +83,18 @@ public final class Network implements AutoCloseable {
             connect(bootstrap, List.of(literal).iterator(), port, result);
             return result;
         }
-        lookups.execute(() -> {
+        Runnable lookup = () -> {
             try {
                 connect(bootstrap, List.of(InetAddress.getAllByName(host)).iterator(), port, result);
             } catch (UnknownHostException e) {
                 result.tryFailure(e);
             }
-        });
+        };
+        try {
+            lookups.execute(lookup);
+        } catch (RejectedExecutionException closed) {
+            result.tryFailure(closed);
+        }
         return result;
     }
 

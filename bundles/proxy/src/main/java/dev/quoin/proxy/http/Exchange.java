@@ -149,6 +149,11 @@ public final class Exchange {
     static final class Slot extends SimpleChannelInboundHandler<HttpObject> {
         private @Nullable Exchange exchange;
 
+        Slot() {
+            // Without the type, Netty would find it out and keep this class in a thread that outlives the bundle.
+            super(HttpObject.class);
+        }
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
             if (exchange == null) {

@@ -1,7 +1,5 @@
 package dev.quoin.proxy.http;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.client.ClientTls;
 import dev.quoin.gocompat.net.Address;
@@ -22,29 +20,27 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.netty.util.concurrent.Promise;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/** Pooled HTTP/1.1 connections to members. All state belongs to one event loop. */
+/** Pooled HTTP/1.1 connections to members. Thread-safe. */
 public final class HttpBackends {
-    private static final int IDLE_PER_MEMBER_MAX = 1024;
     private static final int HEADER_BYTES_MAX = 1 << 20;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
     /** In milliseconds; 0 for none. */
     public record Timeouts(int dial, long write, long read) {}
 
-    /** Receives one response, on the loop. It ends with {@link #end} or {@link #failed}, unless it is cancelled. */
+    /** Receives one response, on the event loop of its exchange. It ends with {@link #end} or {@link #failed}, unless it is cancelled. */
     public interface Receiver {
         void head(HttpResponse response, Exchange exchange);
 
@@ -61,11 +57,11 @@ public final class HttpBackends {
     }
 
     private final Network network;
-    private final EventLoop loop;
+    private final EventLoop ownLoop;
     private final ClientTls tls;
     private final Timeouts timeouts;
     private final ProxyRules proxies;
-    private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
+    private final Map<MemberUrl, IdleConnections> idle = new ConcurrentHashMap<>();
 
     public HttpBackends(Network network, ClientTls tls, Timeouts timeouts) {
         this(network, tls, timeouts, System.getenv());
@@ -77,22 +73,30 @@ public final class HttpBackends {
         this.network = network;
         this.tls = tls;
         this.timeouts = timeouts;
-        loop = network.loops().next();
+        ownLoop = network.loops().next();
     }
 
-    /** Sends a request. Any thread. */
+    /** Sends a request. A caller on an event loop gets the response on that loop, so that the request never changes threads. */
     public Exchange send(MemberUrl member, FullHttpRequest request, Receiver receiver) {
+        EventLoop loop = ThreadExecutorMap.currentExecutor() instanceof EventLoop current ? current : ownLoop;
+        return send(loop, member, request, receiver);
+    }
+
+    private Exchange send(EventLoop loop, MemberUrl member, FullHttpRequest request, Receiver receiver) {
         Exchange exchange = new Exchange(loop, request, receiver, timeouts.read(), channel -> release(member, channel));
         loop.execute(() -> {
-            Channel pooled =
-                    idle.computeIfAbsent(member, url -> new ArrayDeque<>()).poll();
+            Channel pooled = idle(member).take(loop);
             if (pooled != null) {
                 exchange.start(pooled);
             } else {
-                dial(member, exchange);
+                dial(loop, member, exchange);
             }
         });
         return exchange;
+    }
+
+    private IdleConnections idle(MemberUrl member) {
+        return idle.computeIfAbsent(member, url -> new IdleConnections());
     }
 
     /** Fetches a page. The future fails unless the status is 200 and the body is within the limit. */
@@ -101,8 +105,8 @@ public final class HttpBackends {
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path, Unpooled.EMPTY_BUFFER);
         request.headers().set(HttpHeaderNames.HOST, member.place());
         Download download = new Download(bytesMax);
-        Exchange exchange = send(member, request, download);
-        var deadline = loop.schedule(
+        Exchange exchange = send(ownLoop, member, request, download);
+        var deadline = ownLoop.schedule(
                 () -> download.failed(new IOException("no response in " + timeout.toSeconds() + " s"), true),
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -112,7 +116,7 @@ public final class HttpBackends {
         });
     }
 
-    private void dial(MemberUrl member, Exchange exchange) {
+    private void dial(EventLoop loop, MemberUrl member, Exchange exchange) {
         Address address = new Address(member.scheme(), member.host(), member.port()).withPort();
         ProxyRules.Proxy proxy;
         try {
@@ -167,8 +171,7 @@ public final class HttpBackends {
         if (forwarder != null) {
             ProxyHandlers.forward(channel, forwarder, address.authority());
         }
-        Network.whenDone(
-                channel.closeFuture(), () -> requireNonNull(idle.get(member)).remove(channel));
+        Network.whenDone(channel.closeFuture(), () -> idle(member).closed(channel));
         channel.config().setAutoRead(true);
         if (handshake == null) {
             exchange.start(channel);
@@ -193,12 +196,10 @@ public final class HttpBackends {
     }
 
     private void release(MemberUrl member, Channel channel) {
-        Deque<Channel> pool = requireNonNull(idle.get(member));
-        if (channel.isActive() && pool.size() < IDLE_PER_MEMBER_MAX) {
-            channel.config().setAutoRead(true);
-            pool.push(channel);
-        } else {
-            var unused = channel.close();
+        channel.config().setAutoRead(true);
+        Channel surplus = channel.isActive() ? idle(member).keep(channel) : channel;
+        if (surplus != null) {
+            var unused = surplus.close();
         }
     }
 

@@ -135,7 +135,7 @@ final class Forwarding implements HttpBackends.Receiver {
         }
         // By this header a member knows that the certificate of the connection is not the client's.
         List<String> route = new ArrayList<>(sent.getAll("x-forwarded-for"));
-        route.add(request.remoteAddress().replaceAll("^\\[|\\]?:\\d+$", ""));
+        route.add(WebPages.hostName(request.remoteAddress()));
         sent.set("x-forwarded-for", String.join(", ", route));
         sent.setInt(HttpHeaderNames.CONTENT_LENGTH, request.body().length);
         exchange = members.send(member, copy, this);
