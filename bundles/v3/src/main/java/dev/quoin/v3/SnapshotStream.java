@@ -3,8 +3,8 @@ package dev.quoin.v3;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.api.snapshot.DatabaseImage;
+import dev.quoin.calls.stream.TransportStream;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
-import dev.quoin.v3.call.MessageWriter;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -99,7 +99,7 @@ final class SnapshotStream {
                 if (seconds >= (contended.getAsBoolean() ? CONTENDED_STALL_SECONDS_MAX : STALL_SECONDS_MAX)) {
                     String reason = "the client has not read the snapshot for " + seconds + " seconds";
                     cancelled = true;
-                    MessageWriter.reset(call, Status.RESOURCE_EXHAUSTED.withDescription(reason));
+                    TransportStream.reset(call, Status.RESOURCE_EXHAUSTED.withDescription(reason));
                     throw new IOException(reason);
                 }
                 try {

@@ -200,6 +200,33 @@ class WatchServiceTest {
     }
 
     @Test
+    void sendsEveryEventOfABusyStreamBeforeItsProgress() throws Exception {
+        long[] seen = new long[200];
+        for (int id = 0; id < seen.length; id++) {
+            create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setWatchId(id + 1));
+            seen[id] = next().getHeader().getRevision();
+        }
+        for (int round = 0; round < 5; round++) {
+            long last = seen[0] + 10;
+            for (long revision = last - 9; revision <= last; revision++) {
+                Batch batch = batch(revision, 1, 1);
+                for (int id = 0; id < seen.length; id++) {
+                    assertThat(member.listener.offer(id + 1, batch)).isTrue();
+                }
+            }
+            member.listener.offer(-1, batch(last, 0, 0));
+            for (WatchResponse response = next(); response.getWatchId() != -1; response = next()) {
+                int id = (int) response.getWatchId() - 1;
+                for (Event event : response.getEventsList()) {
+                    assertThat(event.getKv().getModRevision()).isEqualTo(++seen[id]);
+                }
+                assertThat(response.getHeader().getRevision()).isEqualTo(seen[id]);
+            }
+            assertThat(seen).containsOnly(last);
+        }
+    }
+
+    @Test
     void goesOnAfterTheClientsLastRequest() throws Exception {
         create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setWatchId(7));
         next();

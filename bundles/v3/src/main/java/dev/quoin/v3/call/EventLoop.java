@@ -1,6 +1,7 @@
 package dev.quoin.v3.call;
 
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -47,6 +48,11 @@ public final class EventLoop {
         } catch (RejectedExecutionException | UnsupportedOperationException e) {
             return () -> {};
         }
+    }
+
+    /** Whether {@link #after} runs its task. A transport without event loops has no timers. */
+    public boolean hasTimers() {
+        return !(executor instanceof ImmediateEventExecutor);
     }
 
     boolean ended() {

@@ -10,6 +10,7 @@ import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.calls.member.Statuses;
+import dev.quoin.calls.stream.TransportStream;
 import dev.quoin.common.errors.SafeCaller;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -212,7 +213,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
 
     /** Ends the call at once. The client sees it as canceled, and etcd's Go client then repeats it, even if it is a write. */
     final void reset(Status status) {
-        MessageWriter.reset(call, status);
+        TransportStream.reset(call, status);
         onCancel();
     }
 

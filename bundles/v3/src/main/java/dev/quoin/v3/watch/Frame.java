@@ -2,11 +2,13 @@ package dev.quoin.v3.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quoin.calls.stream.GatheredMessages;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 
@@ -14,7 +16,7 @@ import java.util.List;
  * A {@code WatchResponse} as it goes on the wire, in two parts: what differs between watchers (header, watch id), and the
  * events, which many share. Neither array may be changed.
  */
-final class Frame implements Outgoing {
+final class Frame implements Outgoing, GatheredMessages.Message {
 
     private final byte[] head;
     private final byte[] events;
@@ -46,6 +48,11 @@ final class Frame implements Outgoing {
     @Override
     public int size() {
         return head.length + to - from;
+    }
+
+    @Override
+    public void copyTo(ByteBuffer target) {
+        target.put(head).put(events, from, to - from);
     }
 
     /** All bytes, without a copy. */

@@ -10,6 +10,7 @@ import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,14 +71,15 @@ final class Frames {
         if (batches.size() == 1) {
             return batches.get(0).encoded();
         }
-        byte[] all = new byte
-                [batches.stream().mapToInt(batch -> batch.encoded().length).sum()];
-        int end = 0;
+        int size = 0;
         for (WatchEvents batch : batches) {
-            System.arraycopy(batch.encoded(), 0, all, end, batch.encoded().length);
-            end += batch.encoded().length;
+            size += batch.encoded().length;
         }
-        return all;
+        ByteBuffer all = ByteBuffer.allocate(size);
+        for (WatchEvents batch : batches) {
+            all.put(batch.encoded());
+        }
+        return all.array();
     }
 
     /**

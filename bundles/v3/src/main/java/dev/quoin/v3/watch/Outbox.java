@@ -2,6 +2,7 @@ package dev.quoin.v3.watch;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.jvm.Threshold;
+import dev.quoin.calls.stream.GatheredMessages;
 import dev.quoin.v3.call.MessageWriter;
 import io.grpc.ServerCall;
 import java.util.ArrayDeque;
@@ -11,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of one stream on their way to the connection, in order. A large one is written in parts as the connection takes them,
- * so that it is not copied for each of its watchers. On the stream's event loop.
+ * so that it is not copied for each of its watchers. Small ones are gathered until {@link #flush}. On the stream's event loop.
  */
 final class Outbox {
     /** Bytes that may wait in the transport before the stream holds back. */
     static final Threshold READY_BYTES = Threshold.bytes("watch-frame", 256 << 10);
 
     private final ServerCall<?, Frame> call;
+    private final boolean inProcess;
+    private final GatheredMessages<Frame> gathered;
     private final ArrayDeque<Outgoing> frames = new ArrayDeque<>(2);
 
     /** The writer of the first frame while that is being written in parts, and otherwise null. */
@@ -36,6 +39,8 @@ final class Outbox {
 
     Outbox(ServerCall<?, Frame> call) {
         this.call = call;
+        this.inProcess = !MessageWriter.supported(call);
+        this.gathered = new GatheredMessages<>(call);
     }
 
     /** Queues a frame behind the others. */
@@ -52,9 +57,9 @@ final class Outbox {
                 handedOver = 0;
                 return true;
             }
-            if (frame instanceof Frame whole && (whole.size() <= READY_BYTES.get() || !MessageWriter.supported(call))) {
-                call.sendMessage(whole);
-                handedOver = MessageWriter.supported(call) ? 0 : whole.size();
+            if (frame instanceof Frame whole && (whole.size() <= READY_BYTES.get() || inProcess)) {
+                gathered.send(whole);
+                handedOver = inProcess ? whole.size() : 0;
             } else if (!writeParts(frame)) {
                 return false;
             }
@@ -64,9 +69,16 @@ final class Outbox {
         return false;
     }
 
+    /** Hands the gathered frames to the transport, and returns whether the call is still ready. It must follow {@link #write}. */
+    boolean flush() {
+        gathered.flush();
+        return call.isReady();
+    }
+
     /** Continues to write the first frame while the call is ready, and returns whether it is complete. */
     private boolean writeParts(Outgoing frame) {
         if (writer == null) {
+            gathered.flush();
             writer = new MessageWriter(call, frame.size());
             parts = frame.parts();
             writer.add(parts.next());

@@ -4,9 +4,11 @@ import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.mvcc.EventPieces;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.rpc.mvccpb.Event;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingBatches {
 
-    /** Batches that a stream holds at most, beyond one for each watcher: a single revision may concern them all. */
+    /** Batches that a stream holds at most for each of its watchers. */
     static final Threshold BATCHES_MAX = Threshold.count("queued-batches", 256);
 
     /** The heap of a small batch beside its keys and values. */
@@ -27,7 +29,7 @@ final class PendingBatches {
     /** Queued bytes at which further batches are refused. The batch that crosses this limit is still accepted. */
     static final Threshold BYTES_MAX = Threshold.bytes("queued-bytes", 4 << 20);
 
-    /** Queue length at which a stream counts as lagging. Consecutive batches of one watcher are then merged into one response. */
+    /** Queue length at which a stream counts as lagging. The batches of one watcher are then merged into one response. */
     static final Threshold BEHIND = Threshold.count("merge-batches", 8);
 
     /** Batches above this size are not merged into one response: by default clients accept at most 4 MiB. */
@@ -62,11 +64,12 @@ final class PendingBatches {
         }
     }
 
-    private final ArrayDeque<Batch> queue = new ArrayDeque<>();
+    private final BatchQueue queue = new BatchQueue();
     private long bytes;
     private int watchers;
     private boolean refused;
-    private boolean announced;
+    private volatile boolean announced;
+    private boolean overlapped;
     private boolean closed;
 
     /** Records that the stream has gained watchers, or lost some if the number is negative. */
@@ -74,37 +77,27 @@ final class PendingBatches {
         watchers += count;
     }
 
-    synchronized boolean isFull() {
-        return queue.size() >= BATCHES_MAX.get() + watchers || bytes >= BYTES_MAX.get();
-    }
-
-    /** Queues a batch, or returns false if the queue is full. */
-    synchronized boolean offer(long watchId, WatchEvents batch) {
-        if (isFull()) {
+    /** Queues a batch, or returns false if the queue is full or {@code charge} does not take the bytes that it would add. */
+    synchronized boolean offer(long watchId, WatchEvents batch, LongPredicate charge) {
+        if (closed) {
+            return true;
+        }
+        int batchesMax = BATCHES_MAX.get();
+        boolean full = queue.size() >= (long) batchesMax * Math.max(1, watchers) || bytes >= BYTES_MAX.get();
+        // In a long queue, the objects of a batch count too.
+        long cost = full ? 0 : size(batch) + (queue.size() < batchesMax ? 0 : OBJECT_BYTES);
+        if (full || !charge.test(cost)) {
             refused = true;
             return false;
         }
-        if (!closed) {
-            long size = cost(batch);
-            queue.add(new Batch(watchId, List.of(batch), size, 0));
-            bytes += size;
-        }
+        queue.add(new Batch(watchId, List.of(batch), cost, 0));
+        bytes += cost;
         return true;
     }
 
-    /** Returns the bytes that a batch would add. In a long queue these include its objects. */
-    synchronized long cost(WatchEvents batch) {
-        return size(batch) + (queue.size() < BATCHES_MAX.get() ? 0 : OBJECT_BYTES);
-    }
-
-    /** Records that the caller has refused a batch, so that the stream is resumed later. */
-    synchronized void refuse() {
-        refused = true;
-    }
-
-    /** Returns the approximate size of the queued batches. */
-    synchronized long bytes() {
-        return bytes;
+    /** Passes the approximate size of the queued batches to {@code charge}. No batch is offered meanwhile. */
+    synchronized void recount(LongConsumer charge) {
+        charge.accept(bytes);
     }
 
     /**
@@ -128,12 +121,17 @@ final class PendingBatches {
      * Returns whether the caller must wake the event loop. It returns true at most once between two calls of
      * {@link #looked()}.
      */
-    synchronized boolean announce() {
-        if (announced || closed || (queue.isEmpty() && !refused)) {
+    boolean announce() {
+        if (announced) {
             return false;
         }
-        announced = true;
-        return true;
+        synchronized (this) {
+            boolean wakes = !announced && !closed && (queue.size() > 0 || refused);
+            if (wakes) {
+                announced = true;
+            }
+            return wakes;
+        }
     }
 
     /** Called by the event loop before it polls, so that the next batch wakes it again. */
@@ -142,49 +140,69 @@ final class PendingBatches {
     }
 
     /**
-     * Removes and returns the next batch, or null if there is none. If the stream is lagging, directly following batches of
-     * the same watcher are merged into it.
+     * Removes and returns the next batch, or null if there is none. The watcher's further batches are merged into it if the stream
+     * is lagging, or if it has {@code paused} to collect them.
      */
-    synchronized @Nullable Batch poll() {
-        boolean behind = queue.size() >= BEHIND.get();
-        Batch batch = queue.poll();
-        if (batch == null) {
-            return null;
-        }
-        if (behind && batch.hasEvents()) {
-            batch = withThoseAfter(batch);
-        }
-        bytes -= batch.bytes();
-        return batch;
+    synchronized @Nullable Batch poll(boolean paused) {
+        Response response = new Response(paused || queue.size() >= BEHIND.get());
+        queue.take(response);
+        bytes -= response.bytes;
+        overlapped |= response.overlaps;
+        return response.batch();
     }
 
-    private Batch withThoseAfter(Batch first) {
-        List<WatchEvents> events = new ArrayList<>(first.events());
-        long sum = first.bytes();
-        for (Batch next = queue.peek(); next != null && shares(next, first, sum); next = queue.peek()) {
-            events.addAll(next.events());
-            sum += next.bytes();
-            queue.remove();
-        }
-        return new Batch(first.watchId(), events, sum, 0);
+    /** Returns whether a watcher had several batches of events waiting, at any {@link #poll} since the last call. */
+    synchronized boolean takeOverlap() {
+        boolean was = overlapped;
+        overlapped = false;
+        return was;
     }
 
-    private static boolean shares(Batch next, Batch first, long sum) {
-        return next.watchId() == first.watchId() && next.hasEvents() && sum + next.bytes() <= SHARED_BYTES_MAX.get();
+    /** Takes one batch, and those after it that may share its response. */
+    private static final class Response implements Predicate<Batch> {
+        private final boolean merges;
+        private @Nullable Batch first;
+        private @Nullable List<WatchEvents> merged;
+        private long bytes;
+        private boolean overlaps;
+
+        Response(boolean merges) {
+            this.merges = merges;
+        }
+
+        @Override
+        public boolean test(Batch next) {
+            if (first == null) {
+                first = next;
+                bytes = next.bytes();
+                return true;
+            }
+            if (bytes + next.bytes() > SHARED_BYTES_MAX.get() || !first.hasEvents() || !next.hasEvents()) {
+                return false;
+            }
+            overlaps = true;
+            if (merges) {
+                merged = merged == null ? new ArrayList<>(first.events()) : merged;
+                merged.add(next.events().get(0));
+                bytes += next.bytes();
+            }
+            return merges;
+        }
+
+        @Nullable
+        Batch batch() {
+            return first == null || merged == null ? first : new Batch(first.watchId(), merged, bytes, 0);
+        }
     }
 
     /** Drops the queued batches with this watch ID, and returns whether there were any. */
     synchronized boolean drop(long watchId) {
-        return queue.removeIf(batch -> {
-            boolean its = batch.watchId() == watchId;
-            bytes -= its ? batch.bytes() : 0;
-            return its;
-        });
+        return queue.remove(watchId, batch -> bytes -= batch.bytes());
     }
 
     /** Whether the stream is to be resumed now. */
     synchronized boolean takeResume() {
-        if (!refused || !queue.isEmpty()) {
+        if (!refused || queue.size() > 0) {
             return false;
         }
         refused = false;
@@ -204,11 +222,12 @@ final class PendingBatches {
             // However well it is compressed, it must count as too large to be merged with another batch.
             return Math.max(large.heapBytes(), SHARED_BYTES_MAX.get() + 1L);
         }
-        if (batch.events().size() > FEW.get()) {
+        List<Event> events = batch.events();
+        if (events.size() > FEW.get()) {
             return batch.encoded().length;
         }
         long size = 0;
-        for (Event event : batch.events()) {
+        for (Event event : events) {
             size += event.getKv().getKey().size() + event.getKv().getValue().size();
             size += event.getPrevKv().getKey().size()
                     + event.getPrevKv().getValue().size();

@@ -67,15 +67,15 @@ final class StreamMemory {
     }
 
     /** Charges a batch and queues it, or returns false. A flush must follow either way. Any thread. */
-    synchronized boolean offer(long watchId, WatchEvents batch) {
+    boolean offer(long watchId, WatchEvents batch) {
         boolean current =
                 !batch.events().isEmpty() && batch.events().get(0).getKv().getModRevision() >= batch.revision();
-        return !pending.isFull() && events.tryAdd(pending.cost(batch), current) && pending.offer(watchId, batch);
+        return pending.offer(watchId, batch, bytes -> events.tryAdd(bytes, current));
     }
 
     /** Updates the charge after a flush, to cover the pending batches and {@code unwrittenBytes}. Called on the event loop. */
-    synchronized void flushed(long unwrittenBytes, boolean ready) {
-        events.flushed(pending.bytes() + unwrittenBytes, ready);
+    void flushed(long unwrittenBytes, boolean ready) {
+        pending.recount(bytes -> events.flushed(bytes + unwrittenBytes, ready));
     }
 
     /** Runs a task on the loop when there is room for the batch that was refused. */

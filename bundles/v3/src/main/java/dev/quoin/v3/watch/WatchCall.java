@@ -13,6 +13,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.calls.member.Statuses;
+import dev.quoin.calls.stream.Pace;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchCall extends ServerCall.Listener<WatchRequest> implements CallerListener, LeaderMonitor.Dependent {
 
     /** Watch id in answers that belong to no watcher. */
-    private static final long NO_WATCHER = -1;
+    static final long NO_WATCHER = -1;
 
     /** A watcher of this stream: whether it accepts fragmented responses, and the bytes charged for it. */
     private record Watching(boolean fragment, int bytes) {}
@@ -51,6 +52,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
     private final Caller caller;
     private final PendingBatches pending = new PendingBatches();
     private final Outbox outbox;
+    private final Pace.Sender pace;
     private final StreamMemory memory;
     private final ProgressTimer progress;
     private final LoginTimer login;
@@ -67,6 +69,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
         this.settings = settings;
         this.caller = caller;
         this.outbox = new Outbox(call);
+        this.pace = shared.pace.sender();
         this.memory = new StreamMemory(CallContext.memory(), shared.loop, pending, !MessageWriter.supported(call));
         this.progress = new ProgressTimer(shared.loop, settings.progressMillis(), this::requestProgress);
         this.login = new LoginTimer(shared.loop, caller, expired -> end(Statuses.of(expired)));
@@ -99,9 +102,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
     @Override
     public boolean offer(long watchId, WatchEvents events) {
         boolean taken = memory.offer(watchId, events);
-        if (!taken) {
-            pending.refuse();
-        }
         announce();
         return taken;
     }
@@ -136,7 +136,16 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
 
     private void announce() {
         if (pending.announce()) {
-            shared.loop.later(this::flush);
+            shared.loop.later(this::flushAtPace);
+        }
+    }
+
+    private void flushAtPace() {
+        long millis = pace.pauseMillis();
+        if (millis > 0 && shared.loop.hasTimers()) {
+            shared.loop.after(millis, () -> flush(true));
+        } else {
+            flush();
         }
     }
 
@@ -183,13 +192,13 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
 
     private void create(WatchStream open, Member present, WatchCreateRequest request) {
         if (request.getStartRevision() < 0 && present.level().atLeast(CompatibilityLevel.V3_5)) {
-            refuse(present.header(), EtcdError.COMPACTED.text());
+            send(Answers.refused(present.header(), EtcdError.COMPACTED.text()));
             return;
         }
         int bytes = StreamMemory.watcherBytes(request);
         String noMemory = memory.addWatcher(bytes);
         if (noMemory != null) {
-            refuse(present.header(), noMemory);
+            send(Answers.refused(present.header(), noMemory));
             return;
         }
         // No further request is read until this one is decided, so that answers keep their order.
@@ -226,7 +235,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
             if (reason == null) {
                 end(Statuses.of(refusal));
             } else {
-                refuse(header, reason);
+                send(Answers.refused(header, reason));
             }
             return false;
         }
@@ -244,24 +253,15 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
             if (request.getProgressNotify()) {
                 progress.add(id);
             }
-            send(WatchResponse.newBuilder().setHeader(header).setWatchId(id).setCreated(true));
+            send(Answers.created(header, id));
             return true;
         } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
-            refuse(header, e.getMessage());
+            send(Answers.refused(header, e.getMessage()));
         } catch (IllegalStateException e) {
             // The member has closed the stream, and its notification has not reached this loop yet.
             end(Statuses.of(EtcdError.STOPPED));
         }
         return false;
-    }
-
-    private void refuse(ResponseHeader header, @Nullable String reason) {
-        send(WatchResponse.newBuilder()
-                .setHeader(header)
-                .setWatchId(NO_WATCHER)
-                .setCreated(true)
-                .setCanceled(true)
-                .setCancelReason(reason == null ? "" : reason));
     }
 
     private void cancel(WatchStream open, Member present, long watchId, String reason) {
@@ -274,11 +274,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
         memory.removeWatcher(watching.bytes());
         pending.drop(watchId);
         progress.remove(watchId);
-        send(WatchResponse.newBuilder()
-                .setHeader(present.header())
-                .setWatchId(watchId)
-                .setCanceled(true)
-                .setCancelReason(reason));
+        send(Answers.canceled(present.header(), watchId, reason));
     }
 
     private void requestProgress(long watchId) {
@@ -288,8 +284,12 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
         }
     }
 
-    /** Writes what is pending as far as the connection takes it. */
     private void flush() {
+        flush(false);
+    }
+
+    /** Writes what is pending as far as the connection takes it. */
+    private void flush(boolean paused) {
         pending.looked();
         Member present = member;
         WatchStream open = stream;
@@ -297,8 +297,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
             return;
         }
         boolean drained = outbox.write();
+        int responses = 0;
         while (drained) {
-            PendingBatches.Batch batch = pending.poll();
+            PendingBatches.Batch batch = pending.poll(paused);
             if (batch == null) {
                 break;
             }
@@ -306,7 +307,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
             write(batch, open, present);
             drained = outbox.write();
             shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
+            responses++;
         }
+        drained &= outbox.flush();
+        pace.sent(responses, pending.takeOverlap());
         memory.flushed(outbox.heldBytes(), drained);
         if (drained) {
             if (pending.takeResume()) {
@@ -345,23 +349,19 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Calle
         }
     }
 
-    /** As in etcd the header has no revision, and the id stays taken until the client cancels it. */
+    /** As in etcd, the id stays taken until the client cancels it. */
     private void writeCompacted(long watchId, long compactRevision, Member present) {
-        if (!watchers.containsKey(watchId)) {
-            return;
+        if (watchers.containsKey(watchId)) {
+            progress.remove(watchId);
+            send(Answers.compacted(present.header(), watchId, compactRevision));
         }
-        progress.remove(watchId);
-        send(WatchResponse.newBuilder()
-                .setHeader(present.header().toBuilder().setRevision(0))
-                .setWatchId(watchId)
-                .setCanceled(true)
-                .setCompactRevision(compactRevision));
     }
 
-    private void send(WatchResponse.Builder response) {
+    private void send(WatchResponse response) {
         long began = System.nanoTime();
-        outbox.add(Frames.of(response.build()));
+        outbox.add(Frames.of(response));
         outbox.write();
+        outbox.flush();
         shared.meters.sentControl(System.nanoTime() - began);
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.v3.watch;
 
+import dev.quoin.calls.stream.Pace;
 import dev.quoin.v3.call.EventLoop;
 import dev.quoin.v3.call.LeaderMonitor;
 
@@ -10,6 +11,7 @@ public final class WatchLoop {
     final LeaderMonitor leader;
     final SendMeters meters;
     final Frames frames = new Frames();
+    final Pace pace = new Pace(System::nanoTime);
 
     public WatchLoop(EventLoop loop, LeaderMonitor leader, SendMeters meters) {
         this.meters = meters;

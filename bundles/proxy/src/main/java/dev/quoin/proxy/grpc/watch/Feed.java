@@ -1,5 +1,6 @@
 package dev.quoin.proxy.grpc.watch;
 
+import dev.quoin.calls.stream.Pace;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.LinkedHashSet;
@@ -29,16 +30,50 @@ final class Feed {
 
     private final Feeds feeds;
     private final Upstream upstream;
+    private final Pace.Sender pace;
+    private final HeldEvents held;
+
+    /** True from a delivery until the loop has run the tasks that arrived during it. */
+    private boolean delivering;
 
     Feed(Feeds feeds, Upstream upstream, Feeds.Key key, long start) {
         this.feeds = feeds;
         this.upstream = upstream;
         this.key = key;
+        pace = feeds.pace.sender();
+        held = new HeldEvents(feeds.heldMemory);
         next = start;
         resumeAt = start;
     }
 
-    void deliver(WatchResponse response) {
+    /** Takes the events of whole revisions. While the feed pauses they are held, and count as not yet received. */
+    void receive(WatchResponse response) {
+        if (delivering) {
+            pace.overlapped();
+        }
+        boolean holds = held.responses() > 0;
+        long millis = pace.pauseMillis();
+        if ((!holds && millis == 0) || !held.tryAdd(response)) {
+            deliverHeld();
+            deliver(response, false);
+        } else if (!holds) {
+            feeds.after(millis, this::deliverHeld);
+        }
+    }
+
+    /** Ends the pause. It must precede all else that the cluster says of this feed. The feed may close as a result. */
+    void deliverHeld() {
+        boolean merged = held.responses() > 1;
+        WatchResponse response = held.take();
+        if (response != null) {
+            deliver(response, merged);
+        }
+    }
+
+    private void deliver(WatchResponse response, boolean merged) {
+        if (watchers.isEmpty()) {
+            return;
+        }
         List<Watcher> receivers = List.copyOf(watchers);
         Batch batch = new Batch(response, receivers.get(0).stream.proxy.fragmentBytes);
         if (batch.lastRevision < next) {
@@ -48,6 +83,12 @@ final class Feed {
         resumeAt = next;
         joinable = true;
         receivers.forEach(watcher -> watcher.stream.deliver(watcher, batch));
+        receivers.forEach(watcher -> watcher.stream.flush());
+        pace.sent(receivers.size(), merged);
+        if (!delivering) {
+            delivering = true;
+            feeds.later(() -> delivering = false);
+        }
         feeds.advanced(this, receivers.size());
     }
 
@@ -80,6 +121,7 @@ final class Feed {
     }
 
     void close() {
+        held.take();
         upstream.remove(this);
     }
 }

@@ -1,8 +1,11 @@
 package dev.quoin.proxy.grpc.watch;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.calls.stream.Pace;
 import dev.quoin.client.Client;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.Identity;
@@ -13,11 +16,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Finds or starts the feed for a watcher, and merges feeds that have reached the same revision. */
 final class Feeds {
     record Key(Identity identity, ByteString key, ByteString end) {}
+
+    final Pace pace = new Pace(System::nanoTime);
+    /** The charge for the events that feeds hold during their pauses. */
+    final Charge heldMemory = MemoryBudget.PROCESS.account().open(Charge.Kind.REQUEST);
 
     private final Client cluster;
     private final ScheduledExecutorService loop;
@@ -38,6 +46,14 @@ final class Feeds {
                 "etcd_grpc_proxy_watchers_coalescing_total",
                 "Watchers that share another's watch.",
                 coalescedWatchers::get);
+    }
+
+    void later(Runnable task) {
+        loop.execute(task);
+    }
+
+    void after(long millis, Runnable task) {
+        var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Where a watch from "now" starts: after the given revision, or after a newer one that a feed has already delivered. */

@@ -1,6 +1,7 @@
 package dev.quoin.proxy.grpc.watch;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.calls.stream.GatheredMessages;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
@@ -9,23 +10,18 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 
 /**
  * A watch response. The body is encoded once for all watchers, without a watch ID; protobuf allows that field to follow.
  *
- * @param watchId 0 if the body has its own
+ * @param idField empty if the body has its own
  */
-record Frame(ByteString body, long watchId) {
+record Frame(ByteString body, ByteString idField) implements GatheredMessages.Message {
     static final MethodDescriptor.Marshaller<Frame> MARSHALLER = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(Frame frame) {
-            return new Encoded(
-                    frame.watchId == 0
-                            ? frame.body
-                            : frame.body.concat(WatchResponse.newBuilder()
-                                    .setWatchId(frame.watchId)
-                                    .build()
-                                    .toByteString()));
+            return new Encoded(frame.body.concat(frame.idField));
         }
 
         @Override
@@ -35,7 +31,22 @@ record Frame(ByteString body, long watchId) {
     };
 
     static Frame of(WatchResponse.Builder response) {
-        return new Frame(response.build().toByteString(), 0);
+        return new Frame(response.build().toByteString(), ByteString.EMPTY);
+    }
+
+    static ByteString idField(long watchId) {
+        return WatchResponse.newBuilder().setWatchId(watchId).build().toByteString();
+    }
+
+    @Override
+    public int size() {
+        return body.size() + idField.size();
+    }
+
+    @Override
+    public void copyTo(ByteBuffer target) {
+        body.copyTo(target);
+        idField.copyTo(target);
     }
 
     /** Lets gRPC copy the bytes straight into its buffer. */

@@ -1,6 +1,7 @@
 package dev.quoin.proxy.grpc.watch;
 
 import dev.quoin.api.memory.EventMemory;
+import dev.quoin.calls.stream.GatheredMessages;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import io.grpc.ServerCall;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ final class Outbox {
     private record Queued(Frame frame, int bytes) {}
 
     private final ServerCall<WatchRequest, Frame> call;
+    private final GatheredMessages<Frame> gathered;
     private final EventMemory memory;
     private final Deque<Queued> queue = new ArrayDeque<>();
     private long bytes;
@@ -24,6 +26,7 @@ final class Outbox {
 
     Outbox(ServerCall<WatchRequest, Frame> call, EventMemory memory) {
         this.call = call;
+        this.gathered = new GatheredMessages<>(call);
         this.memory = memory;
     }
 
@@ -36,7 +39,7 @@ final class Outbox {
         return bytes < STREAM_BYTES_MAX && memory.tryAdd(FRAME_BYTES, false);
     }
 
-    /** Charges a batch whose responses are about to be added. {@link #flush} corrects the charge to what they take. */
+    /** Charges a batch whose responses are about to be added. {@link #write} corrects the charge to what they take. */
     boolean admit(Batch batch) {
         return bytes < STREAM_BYTES_MAX && memory.tryAdd(batch.bytes(), batch.isCurrent());
     }
@@ -46,16 +49,32 @@ final class Outbox {
         return memory.reserveOrWait(resume);
     }
 
+    void send(Frame frame) {
+        add(frame);
+        flush();
+    }
+
+    /** Queues a frame. {@link #write} must follow. */
     @SuppressWarnings("ReferenceEquality") // Only the same instance shares its memory.
     void add(Frame frame) {
         boolean shared = !queue.isEmpty() && queue.getLast().frame().body() == frame.body();
         int cost = FRAME_BYTES + (shared ? 0 : frame.body().size());
         queue.add(new Queued(frame, cost));
         bytes += cost;
-        flush();
     }
 
+    /** Hands the queued frames to the transport, as far as the call is ready. */
     void flush() {
+        write();
+        flushGathered();
+    }
+
+    void flushGathered() {
+        gathered.flush();
+    }
+
+    /** As {@link #flush}, but small frames are gathered until {@link #flushGathered}. */
+    void write() {
         while (call.isReady()) {
             Queued next = queue.poll();
             sent = next == null ? 0 : next.frame().body().size();
@@ -63,7 +82,7 @@ final class Outbox {
                 break;
             }
             bytes -= next.bytes();
-            call.sendMessage(next.frame());
+            gathered.send(next.frame());
         }
         memory.flushed(bytes + sent, queue.isEmpty() && call.isReady());
     }

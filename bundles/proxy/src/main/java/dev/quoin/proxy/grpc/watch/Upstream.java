@@ -248,6 +248,8 @@ final class Upstream {
             if (!isCurrent()) {
                 return;
             }
+            // Before the delivery, so that a feed learns whether its next response is waiting.
+            call.request(1);
             boolean answersProbe = progress.received(response);
             revision = Math.max(revision, response.getHeader().getRevision());
             Slot slot = byId.get(response.getWatchId());
@@ -262,7 +264,6 @@ final class Upstream {
             } else {
                 fragments.clear();
             }
-            call.request(1);
         }
 
         private void created(Slot slot, WatchResponse response) {
@@ -294,6 +295,9 @@ final class Upstream {
         private void receive(Feed feed, WatchResponse response) {
             long reached = response.getHeader().getRevision();
             feed.revision = Math.max(feed.revision, reached);
+            if (response.getEventsCount() == 0) {
+                feed.deliverHeld();
+            }
             if (response.getCompactRevision() != 0) {
                 feed.compacted(response.getCompactRevision());
             } else if (response.getCanceled()) {
@@ -310,10 +314,11 @@ final class Upstream {
         private void deliver(Feed feed, WatchResponse whole) {
             long tooLarge = fragments.tooLarge() ? fragments.revision() : 0;
             if (whole.getEventsCount() > 0) {
-                feed.deliver(whole);
+                feed.receive(whole);
             }
             if (tooLarge > 0) {
                 fragments.clear();
+                feed.deliverHeld();
                 feed.compacted(tooLarge + 1);
             }
         }
@@ -349,6 +354,7 @@ final class Upstream {
         private void progressed(WatchResponse response) {
             long reached = response.getHeader().getRevision();
             for (Slot slot : List.copyOf(asked)) {
+                slot.feed.deliverHeld();
                 // A late answer to a repeated request says nothing about a watch that was created after it.
                 if (reached >= slot.createdAt && asked.remove(slot)) {
                     slot.wantsProgress = toAsk.contains(slot);
@@ -365,6 +371,7 @@ final class Upstream {
         @Override
         public void onClose(Status status, Metadata trailers) {
             fragments.clear();
+            List.copyOf(byId.values()).forEach(slot -> slot.feed.deliverHeld());
             if (!isCurrent()) {
                 return;
             }

@@ -262,6 +262,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
     }
 
+    /** Passes a batch to a watcher. {@link #flush} must follow, after the batch has been passed to all its watchers. */
     void deliver(Watcher watcher, Batch batch) {
         if (closed || batch.lastRevision < watcher.next) {
             return;
@@ -277,12 +278,16 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             return;
         }
         for (ByteString body : batch.bodies(watcher.view, Math.max(watcher.next, watcher.firstSent))) {
-            outbox.add(new Frame(body, watcher.id));
+            outbox.add(new Frame(body, watcher.idField));
         }
         // The watcher's filters may have left nothing of what was charged.
-        outbox.flush();
+        outbox.write();
         watcher.next = batch.lastRevision + 1;
         newestEvent = Math.max(newestEvent, batch.lastRevision);
+    }
+
+    void flush() {
+        outbox.flushGathered();
     }
 
     private void requestProgress() {
@@ -305,7 +310,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
         if (response.getWatchId() != Feed.ALL_WATCHES) {
             if (watcher.progressNotify && response.getHeader().getRevision() + 1 >= watcher.next) {
-                outbox.add(Frame.of(WatchResponse.newBuilder()
+                outbox.send(Frame.of(WatchResponse.newBuilder()
                         .setHeader(response.getHeader())
                         .setWatchId(watcher.id)));
             }
@@ -319,7 +324,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
         // Clients resume all their watches after this revision, so it must not be older than an event they have.
         if (reached.getRevision() >= newestEvent) {
-            outbox.add(Frame.of(WatchResponse.newBuilder().setHeader(reached).setWatchId(Feed.ALL_WATCHES)));
+            outbox.send(Frame.of(WatchResponse.newBuilder().setHeader(reached).setWatchId(Feed.ALL_WATCHES)));
             progress = null;
         } else if (!request.ask(watchers.values())) {
             progress = null;
@@ -334,7 +339,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             } else if (!response.getCreated()) {
                 current.setRevision(Math.max(header.getRevision(), newestEvent));
             }
-            outbox.add(Frame.of(response.setHeader(current)));
+            outbox.send(Frame.of(response.setHeader(current)));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.proxy.grpc.watch;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,9 @@ final class Watcher {
 
     final WatchStream stream;
     final long id;
+    /** The ID as a field of a response. */
+    final ByteString idField;
+
     final Feeds.Key key;
     final Batch.View view;
     final boolean progressNotify;
@@ -28,6 +32,7 @@ final class Watcher {
     Watcher(WatchStream stream, long id, Feeds.Key key, WatchCreateRequest request) {
         this.stream = stream;
         this.id = id;
+        idField = Frame.idField(id);
         this.key = key;
         progressNotify = request.getProgressNotify();
         view = new Batch.View(
