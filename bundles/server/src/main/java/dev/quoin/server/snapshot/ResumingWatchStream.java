@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,7 +38,7 @@ final class ResumingWatchStream implements WatchStream {
     private final TreeMap<Long, Watcher> watchers = new TreeMap<>();
 
     /** The first revision that a watcher has not seen. */
-    private final Map<Long, Long> next = new ConcurrentHashMap<>();
+    private final Map<Long, AtomicLong> next = new ConcurrentHashMap<>();
 
     private MvccStore store;
     private WatchStream stream;
@@ -95,7 +96,8 @@ final class ResumingWatchStream implements WatchStream {
      */
     private void cancelAt(long compacted) {
         watchers.forEach((id, watcher) -> {
-            if (watcher.compactedAtStart() < compacted && next.remove(id, compacted)) {
+            if (watcher.compactedAtStart() < compacted && nextOf(id, watcher) == compacted) {
+                next.remove(id);
                 listener.compacted(id, compacted + 1);
             }
         });
@@ -108,7 +110,7 @@ final class ResumingWatchStream implements WatchStream {
         watchers.forEach((id, watcher) -> {
             WatchSpec spec = watcher.spec();
             try {
-                stream.create(at(spec, id, next.getOrDefault(id, spec.startRevision())));
+                stream.create(at(spec, id, nextOf(id, watcher)));
             } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
                 throw new IllegalStateException("a watcher that was there before", e);
             }
@@ -131,7 +133,7 @@ final class ResumingWatchStream implements WatchStream {
             throw new DuplicateWatchIdException();
         }
         Watcher watcher = new Watcher(spec, store.compactRevision());
-        next.put(id, spec.startRevision() > 0 ? spec.startRevision() : store.revision() + 1);
+        next.put(id, new AtomicLong(spec.startRevision() > 0 ? spec.startRevision() : store.revision() + 1));
         try {
             // Id 0 asks the store to choose, and its first choice is 0. There is no other way to request that id.
             stream.create(at(spec, id, spec.startRevision()));
@@ -177,6 +179,18 @@ final class ResumingWatchStream implements WatchStream {
         }
     }
 
+    private long nextOf(long id, Watcher watcher) {
+        AtomicLong revision = next.get(id);
+        return revision == null ? watcher.spec().startRevision() : revision.get();
+    }
+
+    private void advance(long id, long revision) {
+        AtomicLong at = next.get(id);
+        if (at != null) {
+            at.accumulateAndGet(revision, Math::max);
+        }
+    }
+
     private static WatchSpec at(WatchSpec spec, long id, long startRevision) {
         return new WatchSpec(
                 id, spec.key(), spec.end(), startRevision, spec.withoutPuts(), spec.withoutDeletes(), spec.previous());
@@ -188,7 +202,7 @@ final class ResumingWatchStream implements WatchStream {
         public boolean offer(long watchId, WatchEvents events) {
             List<Event> list = events.events();
             if (list.isEmpty()) {
-                next.computeIfPresent(watchId, (id, at) -> Math.max(at, events.revision() + 1));
+                advance(watchId, events.revision() + 1);
                 if (leaving) {
                     return true;
                 }
@@ -202,7 +216,7 @@ final class ResumingWatchStream implements WatchStream {
                 return false;
             }
             long last = list.get(list.size() - 1).getKv().getModRevision();
-            next.computeIfPresent(watchId, (id, at) -> Math.max(at, last + 1));
+            advance(watchId, last + 1);
             return true;
         }
 
