@@ -13,9 +13,11 @@ import dev.quoin.api.mvcc.RangeResult;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.server.apply.Headers;
@@ -35,6 +37,7 @@ import dev.quoin.server.read.ReadFailures;
 import dev.quoin.server.read.ReadRetries;
 import dev.quoin.server.read.Readers;
 import dev.quoin.server.read.SortedChunks;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Reads the responses of KV requests that have been admitted: cheap ones on the caller's thread, the rest on the readers. */
@@ -132,18 +135,47 @@ final class KeyReads {
 
     /** Answers a transaction that does not write. */
     void txn(TxnRequest request, Reply<TxnResponse> reply, long began) {
-        readers.read(reply, () -> {
-            LazyResponse answer;
-            try {
-                answer = txns.read(request);
-            } catch (MemberException | BackendException | RuntimeException e) {
-                if (!retries.retried(e, reply, () -> txn(request, reply, began))) {
-                    failed(request, reply, began, ReadFailures.of(e));
-                }
-                return;
+        if (readsFewKeys(request)) {
+            readTxn(request, reply, began);
+        } else {
+            readers.read(reply, () -> readTxn(request, reply, began));
+        }
+    }
+
+    /** Whether a transaction that does not write names only a few single keys, whichever branch it takes. */
+    private static boolean readsFewKeys(TxnRequest request) {
+        int keys = request.getCompareCount() + Math.max(request.getSuccessCount(), request.getFailureCount());
+        if (keys > INLINE_KEYS_MAX.get()) {
+            return false;
+        }
+        for (Compare compare : request.getCompareList()) {
+            if (!compare.getRangeEnd().isEmpty()) {
+                return false;
             }
-            new Delivery<>(answer, TxnResponse.class, reply, readers, observer(request, began)).run();
-        });
+        }
+        return readsSingleKeys(request.getSuccessList()) && readsSingleKeys(request.getFailureList());
+    }
+
+    private static boolean readsSingleKeys(List<RequestOp> ops) {
+        for (RequestOp op : ops) {
+            if (!op.hasRequestRange() || !op.getRequestRange().getRangeEnd().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void readTxn(TxnRequest request, Reply<TxnResponse> reply, long began) {
+        LazyResponse answer;
+        try {
+            answer = txns.read(request);
+        } catch (MemberException | BackendException | RuntimeException e) {
+            if (!retries.retried(e, reply, () -> txn(request, reply, began))) {
+                failed(request, reply, began, ReadFailures.of(e));
+            }
+            return;
+        }
+        new Delivery<>(answer, TxnResponse.class, reply, readers, observer(request, began)).run();
     }
 
     /** Answers a write that has been applied, after reading what the applier left unread. */

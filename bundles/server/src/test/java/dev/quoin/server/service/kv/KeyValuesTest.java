@@ -16,6 +16,7 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionResponse;
+import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
@@ -51,6 +52,7 @@ import dev.quoin.server.proposal.RequestIds;
 import dev.quoin.server.proposal.Workers;
 import dev.quoin.server.read.Listing;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -192,6 +194,30 @@ class KeyValuesTest {
                 scripted.proposed().get(0).getHeader().getID(), new Outcome(null, null, null, false, previous));
         assertThat(answer.code()).isEqualTo(EtcdError.Code.UNKNOWN);
         assertThat(answer.failure()).startsWith("etcdserver: the write was applied");
+    }
+
+    @Test
+    void onlyATransactionOfFewSingleKeysIsReadWithoutTheReaders() throws Exception {
+        state.put("k", "v");
+        workers.close();
+        RangeRequest.Builder key =
+                RangeRequest.newBuilder().setKey(PUT.getKey()).setSerializable(true);
+        RequestOp get = RequestOp.newBuilder().setRequestRange(key).build();
+        TxnRequest few = TxnRequest.newBuilder().addSuccess(get).addSuccess(get).build();
+        FutureReply<TxnResponse> answer = new FutureReply<>();
+        keyValues.txn(Caller.ANONYMOUS, few, answer);
+        assertThat(answer.join().getResponses(1).getResponseRange().getCount()).isOne();
+
+        ByteString end = ByteString.copyFromUtf8("z");
+        for (TxnRequest.Builder many : List.of(
+                few.toBuilder().addAllSuccess(Collections.nCopies(15, get)),
+                few.toBuilder().addFailure(RequestOp.newBuilder().setRequestRange(key.setRangeEnd(end))),
+                few.toBuilder()
+                        .addCompare(Compare.newBuilder().setKey(PUT.getKey()).setRangeEnd(end)))) {
+            RecordedReply<TxnResponse> refused = new RecordedReply<>();
+            keyValues.txn(Caller.ANONYMOUS, many.build(), refused);
+            assertThat(refused.failure()).isEqualTo(EtcdError.STOPPED.text());
+        }
     }
 
     @Test
