@@ -32,6 +32,7 @@ final class ClassesTest {
             "dev.quoin.calls",
             "dev.quoin.calls.lease",
             "dev.quoin.calls.member",
+            "dev.quoin.calls.stream",
             "dev.quoin.client.progress",
             "dev.quoin.common.admission",
             "dev.quoin.common.browser",
