@@ -10,6 +10,11 @@ import org.HdrHistogram.Histogram;
  */
 record Figures(double perSecond, double cpuMicros, double p50Millis, double p99Millis) {
 
+    /** The figures of a run whose single operations were not timed. */
+    static Figures of(long operations, double seconds, double cpuSeconds) {
+        return new Figures(operations / seconds, cpuSeconds / operations * 1e6, Double.NaN, Double.NaN);
+    }
+
     static Figures of(long operations, double seconds, double cpuSeconds, Histogram nanos) {
         return new Figures(
                 operations / seconds,

@@ -17,6 +17,7 @@ public final class Main {
     /** The groups whose servers always share both processors with the driver. */
     private static final Set<String> ON_BOTH_CPUS = Set.of(
             "--production",
+            "--wide",
             "--light",
             "--starts",
             "--distributions",
@@ -84,7 +85,7 @@ public final class Main {
                 case "--cluster" -> new ClusterRows(pair).run();
                 case "--catch-up" -> new CatchUpRows(pair).run();
                 case "--archive" -> new ArchiveRows(pair).run();
-                case "--proxies" -> new ProxyRows(pair).run();
+                case "--wide" -> WideRows.run(pair);
                 default -> throw new IllegalArgumentException(group);
             }
         }

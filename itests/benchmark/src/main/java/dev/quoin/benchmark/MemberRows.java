@@ -26,8 +26,8 @@ final class MemberRows {
         pair.withV2()
                 .compare(
                         List.of(
-                                new V2Requests("v2 set 100/100", options.width(100), options.scaled(100_000), true),
-                                new V2Requests("v2 get 100/100", options.width(100), options.scaled(150_000), false),
+                                http("v2 set", HttpRequests.Kind.V2_SET, 100_000),
+                                http("v2 get", HttpRequests.Kind.V2_GET, 150_000),
                                 new V2Waits("v2 wait 1 → 10,000", options.width(10_000), (int) options.scaled(10))),
                         false);
         pair.inTurn(1, List.of("syncs per put, all files, by strace"), subject ->
@@ -73,8 +73,12 @@ final class MemberRows {
                 new KeepAlives("lease keep-alive 100/1000", hundred, options.width(1000), options.scaled(150_000)),
                 new FanOut("watch 1 → 1,000", options.width(10), options.width(1_000), (int) options.scaled(1_000)),
                 new FanOut("watch 1 → 10,000", hundred, options.width(10_000), (int) options.scaled(150)),
-                new GatewayOperation("JSON gateway put 100/100", true, hundred, options.scaled(40_000), Requests.KEYS),
-                new GatewayOperation(
-                        "JSON gateway range 100/100", false, hundred, options.scaled(40_000), Requests.KEYS));
+                http("JSON gateway put", HttpRequests.Kind.JSON_PUT, 40_000),
+                http("JSON gateway range", HttpRequests.Kind.JSON_GET, 40_000));
+    }
+
+    private Operation http(String name, HttpRequests.Kind kind, long count) {
+        return HttpRequests.of(
+                name + " 100/100", kind, Requests.VALUE_BYTES, options.width(100), options.scaled(count));
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the command line says. */
 final class Options {
-    static final Path DEBIAN_ETCD = Path.of("/usr/bin/etcd");
+    private static final Path DEBIAN_ETCD = Path.of("/usr/bin/etcd");
     static final String BOTH_CPUS = "0,1";
 
     private static final int SMOKE_CLIENTS_MAX = 6;
@@ -18,8 +18,8 @@ final class Options {
     int productionRounds = 1;
     double scale = 1;
     String serverCpus = "0";
-    Path etcd =
-            Path.of(System.getProperty("benchmark.peers", "."), "3.7", "etcd").normalize();
+    Path etcd = peer("3.7");
+    Path etcdWithV2 = peer("3.5");
 
     @Nullable
     Path chart;
@@ -37,8 +37,16 @@ final class Options {
     int updateRate = 5;
     private Pattern only = Pattern.compile("");
 
+    private static Path peer(String release) {
+        return Path.of(System.getProperty("benchmark.peers", "."), release, "etcd")
+                .normalize();
+    }
+
     static Options parse(String[] args) {
         Options options = new Options();
+        if (List.of(args).contains("--wide")) {
+            options.etcd = peer("3.6");
+        }
         for (String arg : args) {
             String value = arg.substring(arg.indexOf('=') + 1);
             switch (arg.contains("=") ? arg.substring(0, arg.indexOf('=')) : arg) {
@@ -47,7 +55,7 @@ final class Options {
                         "--archive",
                         "--cluster",
                         "--catch-up",
-                        "--proxies",
+                        "--wide",
                         "--starts",
                         "--large",
                         "--store",
@@ -81,6 +89,7 @@ final class Options {
                 case "--update-rate" -> options.updateRate = Integer.parseInt(value);
                 case "--smoke" -> {
                     options.etcd = DEBIAN_ETCD;
+                    options.etcdWithV2 = DEBIAN_ETCD;
                     options.rounds = 1;
                     options.scale = 0.0005;
                     options.smoke = true;
@@ -121,7 +130,7 @@ final class Options {
     private static final String HELP = """
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-            Without a group, these four run. They measure all figures of the manual, in less than 20 minutes on two processors:
+            Without a group, these four run. With --wide they measure all figures of the manual. They end in less than 20 minutes on two processors:
               --production      three new members with mutual TLS and the driver on both processors. The driver is etcd's
                                 tools/benchmark where LOAD_TOOL names it; with kube-apiserver where KUBE_APISERVER names one
               --light           three members of each at the same time: memory and CPU time under a few updates a second
@@ -129,7 +138,9 @@ final class Options {
               --distributions   the size, start and memory of custom distributions
 
             Further groups; several may be given:
-              --member          requests to one member; the v2 rows compare with /usr/bin/etcd
+              --wide            every feature through every interface, each with a small and a large input, worst row first. It
+                                compares with etcd 3.6, which is the fastest, and for v2 with 3.5. Most gRPC rows need LOAD_TOOL
+              --member          requests to one member; the v2 rows compare with etcd 3.5
               --large           values of 10 kB and 1 MB, and a list of 100 MB
               --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
                                 watched updates a second, restarts, a new member and a restore
@@ -143,7 +154,6 @@ final class Options {
                                 a checkpoint, a new member behind a slow link, a paused or stopped follower, and a rolling
                                 restart. It needs 16 GB of memory and 40 GB of disk, or a third of that for one size
               --archive         three members with and without a continuous backup, and its export
-              --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
               --swaps           updates of the leader's bundles beside restarts of etcd's leader, and switches of its storage engine
                                 beside defragmentations
               --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
@@ -153,7 +163,7 @@ final class Options {
               --recipes         the Java client's lock: a crowd of threads, idle candidates of Spring, and two clients beside jetcd's
 
             Options:
-              --etcd=FILE       the baseline (3.7, from itests/compat/peers/build); may be another Quoin's bin/etcd
+              --etcd=FILE       the baseline (3.7, or 3.6 with --wide, from itests/compat/peers/build); may be another Quoin's bin/etcd
               --chart=FILE      where --production writes an SVG of the throughput over the puts served
               --keys=N          the keys of --store (300000)
               --value-bytes=N   the mean size of their values (4000)

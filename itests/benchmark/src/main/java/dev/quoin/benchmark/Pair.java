@@ -36,7 +36,7 @@ record Pair(Options options, String version, boolean coldBaseline, Subject etcd,
 
     /** The pair for the v2 API, which the newest etcd no longer has. */
     Pair withV2() throws IOException {
-        Pair old = of(options, Options.DEBIAN_ETCD);
+        Pair old = of(options, options.etcdWithV2);
         return new Pair(
                 options, old.version, old.coldBaseline, old.etcd.with("--enable-v2"), old.quoin.with("--enable-v2"));
     }

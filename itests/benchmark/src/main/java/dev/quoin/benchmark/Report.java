@@ -96,7 +96,7 @@ final class Report {
                 ratio(ofQuoin[1] / ofEtcd[1]));
     }
 
-    private static void print(String header, String... cells) {
+    static void print(String header, String... cells) {
         if (!table.equals(header)) {
             table = header;
             System.out.println("\n" + header);
@@ -110,14 +110,14 @@ final class Report {
                 + (values.length == 1 ? "" : " (" + number(all.getMin()) + "–" + number(all.getMax()) + ")");
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         return String.format(
                 Locale.ROOT,
                 value >= 100 || value == 0 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f",
                 value);
     }
 
-    private static String ratio(double value) {
+    static String ratio(double value) {
         return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "";
     }
 }

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +23,6 @@ final class ServerProcess implements AutoCloseable {
     /** The longest wait for one step, such as a start with a store of 8 GB. */
     static final Duration STEP_LIMIT = Duration.ofMinutes(20);
 
-    private static final double TICKS_PER_SECOND = 100;
     private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(5);
     private static final int LINES = 20;
     private static final String PUBLISHED = "published local member to cluster through raft";
@@ -146,6 +144,11 @@ final class ServerProcess implements AutoCloseable {
         return server;
     }
 
+    /** A directory that is deleted with the server. */
+    Path temporaryDirectory() {
+        return temporary;
+    }
+
     int port() {
         return server.clientPort();
     }
@@ -160,10 +163,8 @@ final class ServerProcess implements AutoCloseable {
 
     /** Processor time used so far: user and system, all threads, and the commands that its start script ran. */
     double cpuSeconds() throws IOException {
-        String stat =
-                Files.readString(Path.of("/proc", Long.toString(server.process().pid()), "stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
+        ProcessCpu used = ProcessCpu.of(server.process().toHandle());
+        return used.ownSeconds() + used.childSeconds();
     }
 
     /** The same, once it uses a tenth of a processor or less, or after two seconds. */

@@ -199,7 +199,7 @@ final class StoreRows {
             member.wipe();
             long begun = System.nanoTime();
             tool(
-                    Files.exists(program("etcdutl")) ? "etcdutl" : "etcdctl",
+                    "etcdutl",
                     "snapshot",
                     "restore",
                     file.toString(),
@@ -216,12 +216,9 @@ final class StoreRows {
         }
     }
 
-    private Path program(String name) {
-        return Path.of(server.subject().command().get(0)).resolveSibling(name);
-    }
-
     private void tool(String name, String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder command = new ProcessBuilder(program(name).toString()).redirectErrorStream(true);
+        ProcessBuilder command =
+                new ProcessBuilder(server.subject().program(name).toString()).redirectErrorStream(true);
         command.command().addAll(List.of(arguments));
         Process process = command.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

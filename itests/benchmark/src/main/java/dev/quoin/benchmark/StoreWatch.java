@@ -11,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
+import java.time.Duration;
 
 /** Watches all keys of a {@link StoreContent} with their previous values, as an API server does. */
 final class StoreWatch implements AutoCloseable {
@@ -51,10 +52,10 @@ final class StoreWatch implements AutoCloseable {
 
     /** Waits until the event of a revision has arrived. */
     void await(long revision) throws IOException {
-        Await.until(
-                ServerProcess.STEP_LIMIT,
-                () -> "the event of revision " + revision,
-                () -> reached >= revision || !failure.isEmpty());
+        Await.that("the event of revision " + revision)
+                .atMost(ServerProcess.STEP_LIMIT)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> reached >= revision || !failure.isEmpty());
         if (reached < revision) {
             throw new IOException("the watch ended: " + failure);
         }

@@ -1,6 +1,7 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Server;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,12 @@ record Subject(Server.Kind kind, List<String> command, List<String> options, Lis
         List<String> whole = new ArrayList<>(runner);
         whole.addAll(command);
         return new Subject(kind, List.copyOf(whole), options, bundles);
+    }
+
+    /** One of its tools. Before 3.5, {@code etcdctl} had the commands of {@code etcdutl}. */
+    Path program(String name) {
+        Path file = Path.of(command.getFirst()).resolveSibling(name);
+        return name.equals("etcdutl") && !Files.exists(file) ? program("etcdctl") : file;
     }
 
     /** A command bound to processors. */

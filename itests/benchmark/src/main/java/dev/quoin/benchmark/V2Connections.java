@@ -44,8 +44,8 @@ final class V2Connections implements AutoCloseable {
         return "GET /v2/keys/" + keyAndQuery + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
     }
 
-    static String set(String key, String value) {
-        return "PUT /v2/keys/" + key + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + (value.length() + 6)
+    static String write(String method, String key, String value) {
+        return method + " /v2/keys/" + key + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + (value.length() + 6)
                 + "\r\nContent-Type: application/x-www-form-urlencoded\r\n\r\nvalue=" + value;
     }
 
@@ -73,7 +73,7 @@ final class V2Connections implements AutoCloseable {
     void await(Semaphore arrivals, int count) throws InterruptedException {
         boolean arrived = arrivals.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS);
         if (!arrived || failure != null) {
-            throw new IllegalStateException("v2 requests failed or were not answered", failure);
+            throw new IllegalStateException("HTTP requests failed or were not answered", failure);
         }
     }
 

@@ -36,7 +36,7 @@ record V2Waits(String name, int waiters, int events) implements Operation {
                     throw new IllegalStateException(server.threads() + " threads for " + waiters + " waiting clients");
                 }
                 waiting.sentAt = System.nanoTime();
-                V2Connections.send(writer, V2Connections.set("awaited", "v".repeat(Requests.VALUE_BYTES)));
+                V2Connections.send(writer, V2Connections.write("PUT", "awaited", "v".repeat(Requests.VALUE_BYTES)));
                 to.await(waiting.woken, waiters);
                 to.await(written, 1);
             }
