@@ -18,6 +18,7 @@
   <description>The JUnit Jupiter of a project that depends on quoin-junit and names none itself</description>
 
   <properties>
+    <junit.version>${junit.oldest}</junit.version>
     <bnd.skip>true</bnd.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
