@@ -98,6 +98,7 @@ final class KarafConfigTest {
         karaf.shell("kar:install --no-start "
                 + Path.of(System.getProperty("quoin.kar")).normalize().toUri()
                 + "; feature:install quoin-cluster-config");
+        karaf.installApplication();
         String[] plain = {"plain.Outer$Inner applied", "plain|a.b|1.0.0 applied", "plain~x applied"};
         awaitStatus("edited applied", "file local", "forced local", "gone applied", plain[0], plain[1], plain[2]);
 

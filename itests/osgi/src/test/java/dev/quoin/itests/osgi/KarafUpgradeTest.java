@@ -19,8 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** From the last release to this one and back, in each of the orders that Karaf's users take. */
+/** From the last release to this one and back, in each of the orders that Karaf's users take, beside an application. */
 @Tag("felix")
 @Tag("long")
 final class KarafUpgradeTest {
@@ -60,10 +62,15 @@ final class KarafUpgradeTest {
         }
     }
 
-    @Test
-    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain() throws Exception {
+    /** Without an application, Quoin's bundles go with their archive. With one, some stay. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain(boolean withApplication) throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        if (withApplication) {
+            installApplication();
+        }
         karaf.shell("feature:install quoin-oidc quoin-deploy");
 
         deploy(NEW_KAR, "new");
@@ -81,6 +88,7 @@ final class KarafUpgradeTest {
     void aSmallMemberStaysSmallWhicheverArchiveIsRemovedFirst() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        installApplication();
         karaf.shell(TRIM);
 
         deploy(NEW_KAR, "new");
@@ -166,6 +174,7 @@ final class KarafUpgradeTest {
     void theArchiveIsReplacedWhileKarafIsStopped() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
+        installApplication();
         karaf.shell(TRIM);
 
         replaceWhileStopped("old", NEW_KAR, "new", NEW);
@@ -192,6 +201,7 @@ final class KarafUpgradeTest {
         // An offline Karaf often has only the bundles of the features that it runs.
         new Shell(karaf.home()).run("rm -r system/dev/quoin/rsa.discovery");
         karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
+        installApplication();
         awaitOnly(OLD, MORE);
 
         // Karaf may first report conflicts between the bundles of both releases.
