@@ -47,6 +47,7 @@ final class Endpoint implements AutoCloseable {
 
     private final EndpointSettings settings;
     private final ListenerContext context;
+    private final TlsListeners tls;
     private final ConnectionLimit.Kinds admitted;
     private final EventLoops loops;
     private final TransferLimits clientLimits;
@@ -54,10 +55,12 @@ final class Endpoint implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
     private final List<Path> sockets = new ArrayList<>();
+    private boolean servesPeers;
 
-    private Endpoint(EndpointSettings settings, ListenerContext context) {
+    private Endpoint(EndpointSettings settings, ListenerContext context, TlsListeners tls) {
         this.settings = settings;
         this.context = context;
+        this.tls = tls;
         this.clientLimits = TransferLimits.clients(2 * settings.limits().messageBytesMax(), context.budget());
         this.admitted = ConnectionLimit.of(
                 settings.clientConnectionsMax(),
@@ -70,10 +73,17 @@ final class Endpoint implements AutoCloseable {
 
     /** Opens every listener, or none and throws. */
     static Endpoint open(EndpointSettings settings, ListenerContext context) throws EndpointException {
-        TlsListeners tls = TlsListeners.open(settings, context.protection());
-        Endpoint endpoint = new Endpoint(settings, context);
+        return open(settings, context, true);
+    }
+
+    /** @param peers false leaves the peer listeners to {@link #openPeers} */
+    static Endpoint open(EndpointSettings settings, ListenerContext context, boolean peers) throws EndpointException {
+        Endpoint endpoint = new Endpoint(settings, context, TlsListeners.open(settings, context.protection()));
         try {
-            endpoint.openAll(tls);
+            if (peers) {
+                endpoint.openPeers();
+            }
+            endpoint.openOthers();
             TlsListeners.keepRenewing(settings, endpoint.loops.metrics());
             return endpoint;
         } catch (EndpointException | RuntimeException | LinkageError e) {
@@ -82,7 +92,21 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private void openAll(TlsListeners tls) throws EndpointException {
+    /** Opens the peer listeners, unless they are open. The others are not disturbed. */
+    void openPeers() throws EndpointException {
+        if (servesPeers) {
+            return;
+        }
+        servesPeers = true;
+        Kind peer =
+                kind("peer", loops.peer(), AccessRules.PEERS, admitted.peer(), TransferLimits.peers(context.budget()));
+        for (MemberUrl url : settings.peer()) {
+            listen(url, peer, tls.peer(url, loops), context.peers());
+            LOG.atInfo().addKeyValue("address", url.place()).log("serving peer traffic");
+        }
+    }
+
+    private void openOthers() throws EndpointException {
         Spool spool = new Spool(
                 settings.dataDir(),
                 Spool.BYTES_MAX,
@@ -95,13 +119,7 @@ final class Endpoint implements AutoCloseable {
                 settings.access().forMetrics(),
                 admitted.metrics(),
                 TransferLimits.clients(clientLimits.bodyBytesMax(), context.budget()));
-        Kind peer =
-                kind("peer", loops.peer(), AccessRules.PEERS, admitted.peer(), TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
-        for (MemberUrl url : settings.peer()) {
-            listen(url, peer, tls.peer(url, loops), context.peers());
-            LOG.atInfo().addKeyValue("address", url.place()).log("serving peer traffic");
-        }
         for (MemberUrl url : settings.client()) {
             TlsAdmission admission = tls.client(url, loops);
             // As in etcd, one address may be listed both with and without TLS: the TLS listener serves both.

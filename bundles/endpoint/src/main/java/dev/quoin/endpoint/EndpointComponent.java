@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.PortsOpen;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.providers.Providers;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.CallCounters;
@@ -105,6 +106,14 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
         endpoint.close();
         scopes.close();
     }
+
+    /** The bundle {@code server} registers this service as soon as it starts, whether or not its member can. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindServer(ServiceReference<Providers> server) {
+        endpoint.servePeers();
+    }
+
+    void unbindServer(ServiceReference<Providers> server) {}
 
     /** A fault for tests: cuts the incoming peer connections while the marker service is registered. */
     @Reference(

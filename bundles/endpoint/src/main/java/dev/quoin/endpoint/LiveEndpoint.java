@@ -47,6 +47,7 @@ final class LiveEndpoint implements AutoCloseable {
     private @Nullable ScheduledThreadPoolExecutor worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
+    private volatile boolean servesPeers;
     private volatile boolean open;
     private volatile boolean failed;
     /** Only the worker thread writes it. */
@@ -111,6 +112,26 @@ final class LiveEndpoint implements AutoCloseable {
             worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         }
         worker.execute(() -> reopen(next));
+    }
+
+    /** Opens the peer ports too, which a proxy does not need. They then stay open while the member's bundles are replaced. */
+    synchronized void servePeers() {
+        servesPeers = true;
+        EndpointSettings current = settings;
+        if (worker != null && current != null) {
+            worker.execute(() -> openPeers(current));
+        }
+    }
+
+    private void openPeers(EndpointSettings current) {
+        try {
+            if (endpoint != null) {
+                endpoint.openPeers();
+            }
+        } catch (EndpointException | RuntimeException e) {
+            // All listeners are open, or none is. This attempt reports the failure, and is repeated.
+            reopen(current);
+        }
     }
 
     synchronized void addHandler(
@@ -212,7 +233,7 @@ final class LiveEndpoint implements AutoCloseable {
         }
         closeEndpoint();
         try {
-            endpoint = Endpoint.open(next, context);
+            endpoint = Endpoint.open(next, context, servesPeers);
             open = true;
             readiness.portsOpened();
         } catch (EndpointException e) {

@@ -108,6 +108,38 @@ final class LiveEndpointTest {
     }
 
     @Test
+    void thePeerPortOpensOnlyForAMember() throws Exception {
+        int port = Ports.free();
+        int peerPort = Ports.free();
+        endpoint.configure(Running.config(Map.of("listen-client-urls", url(port), "listen-peer-urls", url(peerPort))));
+        assertThat(status(port, "/")).isEqualTo(404);
+        try (ServerSocket free = new ServerSocket(peerPort, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(free.isBound()).isTrue();
+        }
+        try (Socket waiting = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            endpoint.servePeers();
+            assertThat(status(peerPort, "/")).isEqualTo(404);
+            waiting.setSoTimeout(DEADLINE_SECONDS * 1_000);
+            waiting.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(new String(waiting.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .endsWith(" 404");
+        }
+    }
+
+    @Test
+    void aBusyPeerPortIsAFailureOnceAMemberComes() throws Exception {
+        int port = Ports.free();
+        report.bindFatal(failures::add);
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            endpoint.configure(Running.config(
+                    Map.of("listen-client-urls", url(port), "listen-peer-urls", url(taken.getLocalPort()))));
+            assertThat(status(port, "/")).isEqualTo(404);
+            endpoint.servePeers();
+            assertThat(failures.poll(DEADLINE_SECONDS, TimeUnit.SECONDS)).endsWith("bind: address already in use");
+        }
+    }
+
+    @Test
     void leadershipIsHandedOverWhileThePortIsOpen() throws Exception {
         int first = Ports.free();
         BlockingQueue<Integer> meanwhile = new LinkedBlockingQueue<>();

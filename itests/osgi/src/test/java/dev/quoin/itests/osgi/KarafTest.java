@@ -1,11 +1,15 @@
 package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,8 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("smoke")
 final class KarafTest {
     private final int port = Ports.free();
+    private final int peerPort = Ports.free();
     private final Map<String, String> ports = Map.of(
-            "listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", "http://127.0.0.1:" + Ports.free());
+            "listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", "http://127.0.0.1:" + peerPort);
     private KarafContainer karaf;
     private Client client;
 
@@ -243,9 +248,6 @@ final class KarafTest {
         int gatewayPort = Ports.free();
         try (Server etcd = SystemEtcd.start(directory);
                 Client viaGateway = new Client(gatewayPort)) {
-            karaf.configure(
-                    MemberSettings.ENDPOINT,
-                    Map.of("listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", ""));
             karaf.write("dev.quoin.proxy.grpc", Map.of("endpoints", etcd.endpoint(), "namespace", "ns/"));
             karaf.write(
                     "dev.quoin.proxy.gateway",
@@ -255,6 +257,9 @@ final class KarafTest {
             viaGateway.putWhenServed("ns/forwarded", "2");
             assertThat(viaGateway.range("ns/")).isEqualTo(Map.of("ns/proxied", "1", "ns/forwarded", "2"));
             assertThat(karaf.shell("bundle:list -s -t 0")).doesNotContain("dev.quoin.server", "dev.quoin.wal");
+            // The member's endpoint file still names it.
+            assertThatExceptionOfType(ConnectException.class)
+                    .isThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), peerPort).close());
         }
     }
 }
