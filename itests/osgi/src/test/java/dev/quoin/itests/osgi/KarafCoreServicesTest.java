@@ -54,6 +54,7 @@ final class KarafCoreServicesTest {
     void installedByCommandAfterQuoin() throws Exception {
         karaf.deploy(KAR);
         assertServesOn();
+        karaf.installApplication();
 
         karaf.shell("bundle:install -s " + providers.withOwnFormat().toUri());
         patiently(() -> assertThat(karaf.shell("quoin:status")).contains("is not found whole", REPLACEMENT));
@@ -91,6 +92,7 @@ final class KarafCoreServicesTest {
         karaf.deploy(KAR);
         assertServesOn(WRAPPER, REPLACEMENT);
         assertThat(karaf.log()).contains(WRAPPER_LINE);
+        karaf.installApplication();
 
         restart();
         assertServesOn(WRAPPER, REPLACEMENT);
@@ -109,11 +111,27 @@ final class KarafCoreServicesTest {
         patiently(() -> assertThat(karaf.shell("quoin:status")).contains("waiting", REPLACEMENT));
         karaf.shell("bundle:start " + REPLACEMENT);
         assertServesOn(REPLACEMENT);
+        karaf.installApplication();
         restart();
         assertServesOn(REPLACEMENT);
         assertThat(karaf.home().resolve("quoin-data/member/wal"))
                 .isDirectoryContaining("glob:**.own")
                 .isDirectoryNotContaining("glob:**.wal");
+    }
+
+    @Test
+    void aMemberWithKeysWaitsForTheFeatureThatEncrypts() throws Exception {
+        Path keys = Files.writeString(karaf.home().resolve("keys"), "current = k1\nk1 = " + "A".repeat(43) + "=\n");
+        karaf.write("dev.quoin.encryption", Map.of("encryption-key-file", keys.toString()));
+        karaf.shell("kar:install --no-start " + KAR.toUri()
+                + "; feature:uninstall quoin; feature:install quoin-api-v3 quoin-storage-xodus quoin-commands");
+        karaf.installApplication();
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("not serving", "encryption"));
+        assertThat(karaf.home().resolve("quoin-data/member/wal")).doesNotExist();
+
+        karaf.shell("feature:install quoin-encryption");
+        assertServesOn();
+        assertThat(karaf.shell("quoin:status")).contains("use the key k1");
     }
 
     private void restart() throws Exception {

@@ -75,6 +75,7 @@ final class KarafDeployTest {
                     + Path.of(System.getProperty("quoin.kar")).normalize().toUri()
                     + "; feature:install quoin-deploy; bundle:install -s "
                     + application.configured("plugin").toUri());
+            karaf.installApplication();
             client.putWhenServed("before", "v");
 
             Output applied = Tools.quoin("deploy", "apply", file.toString(), key, endpoint, "--timeout=2m");

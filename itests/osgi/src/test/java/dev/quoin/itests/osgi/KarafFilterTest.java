@@ -33,6 +33,7 @@ final class KarafFilterTest {
                             "listen-peer-urls", "http://127.0.0.1:" + Ports.free()));
             karaf.deploy(Path.of(System.getProperty("quoin.kar")));
             client.putWhenServed("full/only", "v");
+            karaf.installApplication();
             assertThat(Tools.quoin("limit", "set", "--prefix=full/", "--keys=1", "--endpoints=127.0.0.1:" + port)
                             .status())
                     .isZero();
