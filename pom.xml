@@ -770,8 +770,12 @@
               <bnd><![CDATA[
 Bundle-SymbolicName: $<project.groupId>.$<project.artifactId>;singleton:=true
 Bundle-Name: Quoin $<project.artifactId>
+# Two releases meet in Karaf's resolver during an upgrade. The README of bundles/karaf explains these three lines.
+release = release=$<versionmask;===;$<Bundle-Version>>
+ownApi = dev.quoin.api.*;$<release>
+-nouses: true
 # These attributes let an import match the hidden exports of lib.isolated; see its README.
-libraries = io.grpc.*;provider=quoin,\
+libraries = $<ownApi>,io.grpc.*;provider=quoin,\
     at.favre.*;com.google.*;com.nimbusds.*;io.netty.*;jakarta.json.*;jetbrains.exodus.*;\
     org.apache.felix.cm.json.*;org.h2.*;org.xbill.*;picocli.*;bundle-version=0
 Import-Package: !org.jspecify.annotations,$<libraries>,*

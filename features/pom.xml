@@ -402,6 +402,7 @@
                     <descriptor>file:${project.build.outputDirectory}/rocksdb.xml</descriptor>
                   </descriptors>
                   <javase>17</javase>
+                  <ignoreMissingConditions>true</ignoreMissingConditions>
                   <framework>
                     <feature>framework</feature>
                   </framework>

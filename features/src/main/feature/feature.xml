@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The features of Quoin, for bin/etcd, Karaf and quoin-exam. Only Karaf reads configfile, capability, and what is marked
+  The features of Quoin, for bin/etcd, Karaf and quoin-exam. Only Karaf reads configfile, and what is marked
   dependency="true". install="manual" keeps the .kar from installing a feature by itself.
 
   Karaf gets a derived file, mvn:dev.quoin/features/${project.version}/xml/features, in which the bundle lib.isolated replaces

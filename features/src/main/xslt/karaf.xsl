@@ -1,17 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Derives the features for Karaf from feature.xml. bundles/lib.isolated/README.md explains why they differ. -->
+<!--
+  Derives the features for Karaf from feature.xml. The READMEs of bundles/lib.isolated and bundles/karaf explain why they differ.
+  The result has the schema 1.2.1, the last one for which Karaf ignores the services that bundles require.
+-->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform"
-                xmlns="http://karaf.apache.org/xmlns/features/v1.6.0"
+                xmlns="http://karaf.apache.org/xmlns/features/v1.2.1"
                 xmlns:f="http://karaf.apache.org/xmlns/features/v1.6.0" exclude-result-prefixes="f">
   <xsl:output indent="yes"/>
   <xsl:strip-space elements="*"/>
 
   <xsl:key name="own" match="f:bundle[starts-with(., 'mvn:dev.quoin/')]" use="."/>
 
-  <xsl:template match="*|@*">
-    <xsl:copy>
+  <xsl:template match="*">
+    <xsl:element name="{local-name()}">
       <xsl:apply-templates select="@*|node()"/>
-    </xsl:copy>
+    </xsl:element>
+  </xsl:template>
+
+  <xsl:template match="@*">
+    <xsl:copy/>
   </xsl:template>
 
   <!-- These bundles are inside lib.isolated. -->
@@ -19,17 +26,18 @@
 
   <!--
     Karaf takes a bundle that two features list for a new one in every deployment, and starts it even if both features are stopped.
-    So such a bundle gets a hidden feature of its own.
+    So such a bundle gets a feature of its own.
   -->
   <xsl:template match="f:features">
-    <xsl:copy>
+    <features>
       <xsl:apply-templates select="@*|node()"/>
       <xsl:for-each select="f:feature/f:bundle[generate-id() = generate-id(key('own', .)[2])]">
-        <feature name="quoin-{substring-before(substring-after(., '/'), '/')}" version="{../@version}" install="manual" hidden="true">
-          <xsl:copy-of select="."/>
+        <feature name="quoin-{substring-before(substring-after(., '/'), '/')}" version="{../@version}" install="manual"
+                 description="A part that several Quoin features share">
+          <bundle start-level="{@start-level}"><xsl:value-of select="."/></bundle>
         </feature>
       </xsl:for-each>
-    </xsl:copy>
+    </features>
   </xsl:template>
 
   <xsl:template match="f:bundle[key('own', .)[2]]" priority="1">
@@ -41,10 +49,9 @@
 
   <!-- Karaf installs the OSGi APIs only if the host has none. -->
   <xsl:template match="f:bundle[starts-with(., 'mvn:org.osgi/')]" priority="1">
-    <xsl:copy>
-      <xsl:attribute name="dependency">true</xsl:attribute>
+    <bundle dependency="true">
       <xsl:apply-templates select="@*|node()"/>
-    </xsl:copy>
+    </bundle>
   </xsl:template>
 
   <!-- Without a range, Karaf would mix the features of all releases whose repositories it knows. A plain version is only a lower bound. -->
@@ -61,23 +68,24 @@
       </xsl:for-each>
       <bundle start-level="17">mvn:dev.quoin/karaf/<xsl:value-of select="@version"/></bundle>
     </feature>
-    <feature name="quoin-libraries" version="{@version}" install="manual" hidden="true">
+    <feature name="quoin-libraries" version="{@version}" install="manual" description="Quoin's private copies of its libraries">
       <bundle start-level="9">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/></bundle>
       <!-- The condition always holds, but Karaf's resolver ranks a conditional bundle after the host's own. -->
       <conditional>
         <condition>quoin-runtime</condition>
         <bundle start-level="10">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/>/jar/shared</bundle>
       </conditional>
+      <!-- The condition never holds. Karaf's resolver ranks a bundle that is listed twice after that of a release which lists it once. -->
+      <conditional>
+        <condition>quoin-never</condition>
+        <bundle start-level="10">mvn:dev.quoin/api/<xsl:value-of select="@version"/></bundle>
+      </conditional>
     </feature>
-    <xsl:copy>
+    <feature>
       <xsl:apply-templates select="@*"/>
       <feature version="[{@version},{@version}]">quoin-libraries</feature>
       <feature version="[{@version},{@version}]">quoin-upgrade</feature>
       <xsl:apply-templates/>
-      <!-- Bundles require these of other features. Karaf's users install features one at a time, and the member says what it lacks. -->
-      <capability>osgi.service;objectClass=dev.quoin.api.backend.BackendFactory;effective:=active</capability>
-      <capability>osgi.service;objectClass=dev.quoin.api.endpoint.PortsOpen;effective:=active</capability>
-      <capability>osgi.service;objectClass=io.grpc.Channel;effective:=active</capability>
-    </xsl:copy>
+    </feature>
   </xsl:template>
 </xsl:stylesheet>

@@ -1,8 +1,6 @@
 package dev.quoin.backend;
 
-import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
-import dev.quoin.api.backend.Backends;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.forwarding.ForwardingStores;
 import dev.quoin.api.metrics.Meters;
@@ -35,8 +33,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {},
         configurationPid = BackendConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Capability(namespace = "osgi.service", uses = ActiveBackend.class, attribute = SwitchableBackend.OFFERED)
-@Capability(namespace = "osgi.service", uses = Backends.class, attribute = SwitchableBackend.MOVES)
+@Capability(namespace = "osgi.service", attribute = SwitchableBackend.OFFERED)
+@Capability(namespace = "osgi.service", attribute = SwitchableBackend.MOVES)
 public final class SwitchableBackend {
 
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.backend.ActiveBackend\"";

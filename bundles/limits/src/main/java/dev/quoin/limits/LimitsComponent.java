@@ -33,7 +33,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = HttpHandler.class,
         immediate = true,
         property = {HttpHandler.PATHS + "=" + LimitsPage.PATH, HttpHandler.LISTENERS + "=client"})
-@Capability(namespace = "osgi.service", uses = RequestFilter.class, attribute = LimitsComponent.OFFERED)
+@Capability(namespace = "osgi.service", attribute = LimitsComponent.OFFERED)
 public final class LimitsComponent implements HttpHandler {
     /** In a container, a member that starts before this bundle sees the capability, and waits for the filter. */
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.filter.RequestFilter\"";

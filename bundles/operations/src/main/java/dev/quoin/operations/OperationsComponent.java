@@ -41,9 +41,9 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
         service = {},
         immediate = true,
         configurationPid = OperationsConfig.PID + SettingsCheck.EFFECTIVE)
-@Capability(namespace = "osgi.service", uses = Operations.class, attribute = OperationsComponent.OPERATIONS)
-@Capability(namespace = "osgi.service", uses = Absence.class, attribute = OperationsComponent.ABSENCE)
-@Capability(namespace = "osgi.service", uses = AdminGrpc.class, attribute = OperationsComponent.ADMIN)
+@Capability(namespace = "osgi.service", attribute = OperationsComponent.OPERATIONS)
+@Capability(namespace = "osgi.service", attribute = OperationsComponent.ABSENCE)
+@Capability(namespace = "osgi.service", attribute = OperationsComponent.ADMIN)
 public final class OperationsComponent {
     static final String OPERATIONS = "objectClass:List<String>=\"dev.quoin.api.operations.Operations\"";
     static final String ABSENCE = "objectClass:List<String>=\"dev.quoin.api.operations.Absence\"";

@@ -2,7 +2,6 @@ package dev.quoin.server;
 
 import dev.quoin.api.deploy.GatedMember;
 import dev.quoin.api.server.FilterState;
-import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.access.filter.FilterChain;
 import dev.quoin.server.config.MemberConfig;
@@ -23,7 +22,7 @@ import org.osgi.service.component.annotations.Reference;
         immediate = true,
         configurationPid = MemberConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Capability(namespace = "osgi.service", uses = Member.class, attribute = MemberComponent.OFFERED)
+@Capability(namespace = "osgi.service", attribute = MemberComponent.OFFERED)
 public final class MemberComponent implements GatedMember {
     static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.server.Member\"";
 

@@ -4,11 +4,9 @@
  * <p>The {@code auth} bundle provides these services to the {@code server} bundle. Bundles that serve clients use
  * {@link dev.quoin.api.server.AuthRequests} instead.
  */
-@Export
 @Version("1.1.1")
 @NullMarked
 package dev.quoin.api.auth;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

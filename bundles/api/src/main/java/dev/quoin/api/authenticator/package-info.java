@@ -16,11 +16,9 @@
  * bundleContext.registerService(Authenticator.class, new DirectoryAuthenticator(), null);
  * }</pre>
  */
-@Export
 @Version("1.1.0")
 @NullMarked
 package dev.quoin.api.authenticator;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -36,11 +36,9 @@
  *
  * <p>Test an engine with {@code BackendContract} from the {@code backend-contract} artifact.
  */
-@Export
 @Version("1.2.1")
 @NullMarked
 package dev.quoin.api.backend;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -4,9 +4,7 @@
  * <p>The {@code endpoint} bundle provides {@link dev.quoin.api.backlog.RequestBacklog}. The {@code server} bundle asks it
  * before a lease expires.
  */
-@Export
 @NullMarked
 package dev.quoin.api.backlog;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

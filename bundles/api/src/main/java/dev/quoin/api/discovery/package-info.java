@@ -8,9 +8,7 @@
  *         .thenApply(records -> records.stream().map(SrvRecord::url).toList());
  * }</pre>
  */
-@Export
 @NullMarked
 package dev.quoin.api.discovery;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

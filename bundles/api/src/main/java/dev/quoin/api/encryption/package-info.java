@@ -4,11 +4,9 @@
  * <p>The {@code encryption} bundle reads them from a file, or takes them from a plugin's {@link
  * dev.quoin.api.encryption.EncryptionKeys}.
  */
-@Export
 @Version("1.0.0")
 @NullMarked
 package dev.quoin.api.encryption;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -15,11 +15,9 @@
  *
  * <p>A bundle that listens on a port of its own gets the member's TLS from {@link dev.quoin.api.endpoint.ServerTls}.
  */
-@Export
 @Version("1.1.0")
 @NullMarked
 package dev.quoin.api.endpoint;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -16,11 +16,9 @@
  * disk.syncDirectory(directory);
  * }</pre>
  */
-@Export
 @Version("1.1.1")
 @NullMarked
 package dev.quoin.api.env;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

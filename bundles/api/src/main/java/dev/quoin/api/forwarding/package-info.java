@@ -30,11 +30,9 @@
  * <p>The objects that a method returns are not wrapped, unless the subclass wraps them. {@code equals}, {@code hashCode} and
  * {@code toString} are not forwarded. The base classes have no state, so a wrapper is as thread-safe as its delegate and its own code.
  */
-@Export
 @Version("1.0.0")
 @NullMarked
 package dev.quoin.api.forwarding;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

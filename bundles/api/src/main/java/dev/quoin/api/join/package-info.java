@@ -8,9 +8,7 @@
  * CompletableFuture<Void> promoted = joining.promote(settings, learnerId, List.of());
  * }</pre>
  */
-@Export
 @NullMarked
 package dev.quoin.api.join;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

@@ -5,11 +5,9 @@
  * passes the entries to Raft through a {@link dev.quoin.api.log.LogSource}. Both are optional: a member whose log cannot
  * be read, or whose Raft does not ask for entries, sends snapshots to the followers that lag.
  */
-@Export
 @Version("1.0.1")
 @NullMarked
 package dev.quoin.api.log;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -3,9 +3,7 @@
  *
  * <p>Implemented by {@code server}, and called by {@code console}. Plugins do not need this package.
  */
-@Export
 @NullMarked
 package dev.quoin.api.login;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

@@ -18,11 +18,9 @@
  * byte[] body = new byte[size];
  * }</pre>
  */
-@Export
 @Version("1.4.0")
 @NullMarked
 package dev.quoin.api.memory;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

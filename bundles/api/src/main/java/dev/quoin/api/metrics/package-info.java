@@ -15,11 +15,9 @@
  * void greet() { greetings.increment(); }
  * }</pre>
  */
-@Export
 @Version("1.0.1")
 @NullMarked
 package dev.quoin.api.metrics;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -16,11 +16,9 @@
  * }
  * }</pre>
  */
-@Export
 @Version("1.1.1")
 @NullMarked
 package dev.quoin.api.mvcc;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

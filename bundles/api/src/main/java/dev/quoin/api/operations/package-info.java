@@ -4,9 +4,7 @@
  * <p>The {@code operations} bundle provides these services. The admin socket and the shell use them, and the bundles
  * that serve clients use them to explain why the member is unavailable.
  */
-@Export
 @NullMarked
 package dev.quoin.api.operations;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

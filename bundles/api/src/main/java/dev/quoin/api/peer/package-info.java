@@ -12,11 +12,9 @@
  * transport.send(messages);
  * }</pre>
  */
-@Export
 @Version("1.1.1")
 @NullMarked
 package dev.quoin.api.peer;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

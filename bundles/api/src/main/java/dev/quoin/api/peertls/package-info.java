@@ -3,11 +3,9 @@
  *
  * <p>The {@code endpoint} bundle provides {@link dev.quoin.api.peertls.PeerTlsPolicy}, and the peer transport follows it.
  */
-@Export
 @Version("1.0.0")
 @NullMarked
 package dev.quoin.api.peertls;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -25,11 +25,9 @@
  * <p>In this package, "paper" refers to Ongaro and Ousterhout, <em>In Search of an Understandable Consensus
  * Algorithm</em>, and "thesis" to Ongaro, <em>Consensus: Bridging Theory and Practice</em>.
  */
-@Export
 @Version("1.0.2")
 @NullMarked
 package dev.quoin.api.raft;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -3,9 +3,7 @@
  *
  * <p>Implemented by the bundles that serve clients, and called by {@code server}. Plugins do not need this package.
  */
-@Export
 @NullMarked
 package dev.quoin.api.rights;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

@@ -15,11 +15,9 @@
  * });
  * }</pre>
  */
-@Export
 @Version("1.0.4")
 @NullMarked
 package dev.quoin.api.server;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

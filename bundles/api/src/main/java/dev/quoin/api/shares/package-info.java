@@ -1,7 +1,5 @@
 /** The table from which the buffers, batches, caches and queues of all bundles take their sizes. Plugins do not need this package. */
-@Export
 @NullMarked
 package dev.quoin.api.shares;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

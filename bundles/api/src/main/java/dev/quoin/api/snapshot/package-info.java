@@ -13,11 +13,9 @@
  * }
  * }</pre>
  */
-@Export
 @Version("1.0.3")
 @NullMarked
 package dev.quoin.api.snapshot;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

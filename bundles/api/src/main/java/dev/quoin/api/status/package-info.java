@@ -1,7 +1,5 @@
 /** What a member runs, as it is compared with the other members of its cluster. Any bundle may add to it. */
-@Export
 @NullMarked
 package dev.quoin.api.status;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

@@ -5,11 +5,9 @@
  * dev.quoin.api.storage.Stores} for those of the storage engine. With a {@link dev.quoin.api.storage.DirectoryInspector} it
  * refuses a directory that it cannot read. The offline tools use these services as the member does.
  */
-@Export
 @Version("1.0.0")
 @NullMarked
 package dev.quoin.api.storage;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -3,9 +3,7 @@
  *
  * <p>Provided by {@code server}, {@code endpoint}, {@code backend} and {@code operations}. Plugins do not need this package.
  */
-@Export
 @NullMarked
 package dev.quoin.api.trial;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;

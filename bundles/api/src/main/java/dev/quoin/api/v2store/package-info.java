@@ -11,11 +11,9 @@
  * String value = tree.get("/1/greeting", false, false).node().value();
  * }</pre>
  */
-@Export
 @Version("1.1.1")
 @NullMarked
 package dev.quoin.api.v2store;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * }
  * }</pre>
  */
-@Export
 @Version("1.0.2")
 @NullMarked
 package dev.quoin.api.wal;
 
 import org.jspecify.annotations.NullMarked;
-import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.Version;

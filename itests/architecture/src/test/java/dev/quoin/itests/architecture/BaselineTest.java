@@ -56,6 +56,7 @@ final class BaselineTest {
                     .collect(Collectors.toSet());
             for (Tree.Data bundle : List.of(built, released)) {
                 removeProtocDetails(bundle);
+                ignoreExportAnnotations(bundle);
                 ignoreDefaults(bundle, providerTypes);
             }
             assertThat(mismatches(built, released)).isEmpty();
@@ -112,6 +113,13 @@ final class BaselineTest {
                     keep(type, member -> !member.name.equals("getDescriptorForType()"));
                 }
             }
+        }
+    }
+
+    /** Whether an annotation or {@code bnd.bnd} exports a package makes no difference to a program. */
+    private static void ignoreExportAnnotations(Tree.Data bundle) {
+        for (Tree.Data exported : child(bundle, Type.API).children) {
+            keep(exported, part -> !part.name.equals("org.osgi.annotation.bundle.Export"));
         }
     }
 

@@ -109,6 +109,8 @@ record BuiltBundle(String name, Path directory, Manifest manifest) {
                 Attrs attributes = clause.getValue();
                 // Follows from the classes, and would bury what is of interest.
                 attributes.remove("uses:");
+                // Changes with every release.
+                attributes.remove("release");
                 String key = clause.getKey().replaceAll("~+$", "");
                 lines.add("  " + key + (attributes.isEmpty() ? "" : " " + attributes));
             }

@@ -146,6 +146,23 @@ final class ManifestTest {
         });
     }
 
+    /** Otherwise Karaf's resolver stalls in an upgrade. The README of bundles/karaf explains why. */
+    @ParameterizedTest
+    @MethodSource("bundles")
+    void nothingTiesABundleToTheApiOfAnotherRelease(BuiltBundle bundle) {
+        String release =
+                new Version(bundle.text("Bundle-Version")).getWithoutQualifier().toString();
+        bundle.header("Import-Package").forEach((name, attributes) -> {
+            if (name.startsWith("dev.quoin.api.")) {
+                assertThat(attributes.get("release"))
+                        .as("the attribute release of %s", name)
+                        .isEqualTo(bundle.name().equals("backend.rocksdb") ? null : release);
+            }
+        });
+        assertThat(bundle.header("Provide-Capability").values())
+                .noneMatch(attributes -> attributes.getOrDefault("uses:", "").contains("dev.quoin.api."));
+    }
+
     @ParameterizedTest
     @MethodSource("bundles")
     void noBundleImportsAnother(BuiltBundle bundle) {

@@ -84,16 +84,20 @@ final class KarafContainer implements AutoCloseable {
 
     /** Installs an application whose feature depends on {@code quoin-client}, of whichever release Karaf knows. */
     void installApplication() throws IOException, InterruptedException {
+        installApplication("quoin-client");
+    }
+
+    void installApplication(String needed) throws IOException, InterruptedException {
         Path bundle = TestJar.bundle(APPLICATION)
-                .headerLines("Import-Package: dev.quoin.client")
+                .headerLines("Import-Package: dev.quoin.client,dev.quoin.api.server")
                 .write(home.resolve("shop.jar"));
         Path features = Files.writeString(home.resolve("shop.xml"), """
                 <features name="shop" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
                   <feature name="shop" version="1">
-                    <feature>quoin-client</feature>
+                    <feature>%s</feature>
                     <bundle>%s</bundle>
                   </feature>
-                </features>""".formatted(bundle.toUri()));
+                </features>""".formatted(needed, bundle.toUri()));
         shell("feature:repo-add " + features.toUri() + "; feature:install shop");
     }
 

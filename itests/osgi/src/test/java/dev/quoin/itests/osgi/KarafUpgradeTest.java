@@ -116,9 +116,7 @@ final class KarafUpgradeTest {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
         installApplication();
-        Path archive = Files.copy(NEW_KAR, karaf.home().resolve("first.kar"));
-        Path jar = Path.of(System.getProperty("java.home"), "bin", "jar");
-        new Shell(karaf.home()).run("'" + jar + "' xf '" + archive + "' repository && cp -r repository/. system");
+        publish(NEW_KAR);
         karaf.attempt("feature:install quoin-oidc quoin-deploy; " + repository(NEW) + "; feature:install quoin-upgrade/"
                 + NEW);
         awaitOnly(NEW, MORE);
@@ -142,7 +140,8 @@ final class KarafUpgradeTest {
                 "org.ops4j.pax.url.mvn.cfg",
                 "org.ops4j.pax.url.mvn.defaultRepositories=${karaf.home.uri}system@id=system@snapshots,"
                         + "${karaf.base.uri}archives@id=archives@multi@snapshots");
-        KarafContainer.append(karaf.home(), "org.apache.karaf.features.cfg", "autoRefresh=false");
+        KarafContainer.append(
+                karaf.home(), "org.apache.karaf.features.cfg", "autoRefresh=false", "serviceRequirements=enforce");
         karaf = karaf.startedAgain();
         deploy(NEW_KAR, "new");
         awaitOnly(NEW, List.of("quoin"));
@@ -194,10 +193,8 @@ final class KarafUpgradeTest {
 
     @Test
     void theReleasesComeFromMaven() throws Exception {
-        Path jar = Path.of(System.getProperty("java.home"), "bin", "jar");
-        for (Path archive : List.of(OLD_KAR, NEW_KAR)) {
-            new Shell(karaf.home()).run("'" + jar + "' xf '" + archive + "' repository && cp -r repository/. system");
-        }
+        publish(OLD_KAR);
+        publish(NEW_KAR);
         // An offline Karaf often has only the bundles of the features that it runs.
         new Shell(karaf.home()).run("rm -r system/dev/quoin/rsa.discovery");
         karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
@@ -212,6 +209,23 @@ final class KarafUpgradeTest {
         awaitOnly(OLD, MORE);
         karaf.attempt(repository(NEW) + "; feature:install quoin");
         awaitOnly(NEW, MORE);
+    }
+
+    @Test
+    void anApplicationThatNeedsTheWholeMemberMovesWithIt() throws Exception {
+        publish(OLD_KAR);
+        publish(NEW_KAR);
+        karaf.shell(repository(OLD));
+        karaf.installApplication("quoin");
+        application = true;
+        awaitOnly(OLD, List.of());
+
+        karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
+        awaitOnly(NEW, List.of());
+        karaf.attempt(repository(OLD) + "; feature:install quoin/" + OLD);
+        awaitOnly(OLD, List.of("quoin"));
+        karaf.attempt(repository(NEW) + "; feature:install --upgrade quoin");
+        awaitOnly(NEW, List.of("quoin"));
     }
 
     @Test
@@ -232,6 +246,12 @@ final class KarafUpgradeTest {
     private void installApplication() throws Exception {
         karaf.installApplication();
         application = true;
+    }
+
+    /** Puts an archive's artifacts into Karaf's own Maven repository. */
+    private void publish(Path archive) throws Exception {
+        Path jar = Path.of(System.getProperty("java.home"), "bin", "jar");
+        new Shell(karaf.home()).run("'" + jar + "' xf '" + archive + "' repository && cp -r repository/. system");
     }
 
     private static String repository(String version) {
