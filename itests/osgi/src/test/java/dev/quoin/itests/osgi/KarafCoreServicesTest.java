@@ -131,7 +131,7 @@ final class KarafCoreServicesTest {
 
         karaf.shell("feature:install quoin-encryption");
         assertServesOn();
-        assertThat(karaf.shell("quoin:status")).contains("use the key k1");
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("use the key k1"));
     }
 
     private void restart() throws Exception {

@@ -221,7 +221,7 @@ final class KarafUpgradeTest {
         awaitOnly(OLD, List.of());
 
         karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
-        awaitOnly(NEW, List.of());
+        awaitOnly(NEW, List.of("quoin-upgrade"));
         karaf.attempt(repository(OLD) + "; feature:install quoin/" + OLD);
         awaitOnly(OLD, List.of("quoin"));
         karaf.attempt(repository(NEW) + "; feature:install --upgrade quoin");
