@@ -11,6 +11,8 @@ tests:
   - {series: 'etcd_server_leader_changes_seen_total{namespace="good",etcd_cluster="c"}', values: '1+0x40'}
   - {series: 'quoin_server_log_disk_stalled{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
   - {series: 'quoin_server_log_disk_stalled{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
+  - {series: 'quoin_server_disk_nearly_full{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'quoin_server_disk_nearly_full{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
   - {series: 'etcd_mvcc_db_total_size_in_bytes{namespace="bad",etcd_cluster="c"}', values: '90+0x40'}
   - {series: 'etcd_mvcc_db_total_size_in_bytes{namespace="good",etcd_cluster="c"}', values: '10+0x40'}
   - {series: 'etcd_server_quota_backend_bytes{namespace="bad",etcd_cluster="c"}', values: '100+0x40'}
@@ -51,4 +53,14 @@ tests:
   - expr: count by (namespace) (ALERTS{alertstate="firing"})
     eval_time: 30m
     exp_samples:
-    - {labels: '{namespace="bad"}', value: 18}
+    - {labels: '{namespace="bad"}', value: 19}
+# Outside Kubernetes, a target has neither a namespace nor a pod.
+- interval: 1m
+  input_series:
+  - {series: 'up{etcd_cluster="c",instance="m1:2381"}', values: '0+0x40'}
+  alert_rule_test:
+  - alertname: QuoinMemberDown
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {etcd_cluster: c, instance: 'm1:2381', severity: warning}
+      exp_annotations: {summary: 'c/m1:2381 does not answer. See its log, or in Kubernetes status.reason of its EtcdCluster.'}

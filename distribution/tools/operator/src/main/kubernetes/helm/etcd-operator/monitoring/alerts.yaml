@@ -1,4 +1,4 @@
-# A Prometheus rule file. It expects the labels namespace, pod and etcd_cluster on the metrics of members.
+# A Prometheus rule file. It expects the label etcd_cluster on the metrics of members, and in Kubernetes also namespace and pod.
 groups:
 - name: quoin
   rules:
@@ -7,67 +7,73 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} does not answer. See status.reason of its EtcdCluster.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} does not answer. See its log, or in Kubernetes status.reason of its EtcdCluster.'
   - alert: QuoinNoLeader
     expr: etcd_server_has_leader{etcd_cluster!=""} == 0
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has no leader. See status.reason of its EtcdCluster.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} has no leader. See its log, or in Kubernetes status.reason of its EtcdCluster.'
   - alert: QuoinFrequentLeaderChanges
     expr: increase(etcd_server_leader_changes_seen_total{etcd_cluster!=""}[15m]) > 4
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} sees frequent elections. Check disks, network and CPU limits.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} sees frequent elections. Check disks, network and CPU limits.'
   - alert: QuoinSlowDisk
     expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{etcd_cluster!=""}[5m])) > 0.5
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} takes over 500 ms to sync its WAL. Use a faster volume.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} takes over 500 ms to sync its WAL. Use a faster volume.'
   - alert: QuoinDiskStalled
     expr: quoin_server_log_disk_stalled{etcd_cluster!=""} > 0
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: 'A write to the WAL of {{ $labels.namespace }}/{{ $labels.pod }} does not return. Check its volume.'
+      summary: 'A write to the WAL of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} does not return. Check its volume.'
+  - alert: QuoinDiskNearlyFull
+    expr: quoin_server_disk_nearly_full{etcd_cluster!=""} > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: 'The disk of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} has less than 32 MiB free. Free some space, and see docs/recovery.md.'
   - alert: QuoinFilterFailing
     expr: quoin_filter_failing{etcd_cluster!=""} > 0
     for: 1m
     labels: {severity: warning}
     annotations:
-      summary: 'A request filter of {{ $labels.namespace }}/{{ $labels.pod }} fails on requests. See quoin deploy status; quoin deploy rollback takes it back.'
+      summary: 'A request filter of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} fails on requests. See quoin deploy status; quoin deploy rollback takes it back.'
   - alert: QuoinDatabaseNearQuota
     expr: etcd_mvcc_db_total_size_in_bytes{etcd_cluster!=""} / (etcd_server_quota_backend_bytes > 0) > 0.85
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} nears its storage quota. Compact, then defragment.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} nears its storage quota. Compact, then defragment.'
   - alert: QuoinKeyIndexNearLimit
     expr: quoin_key_index_bytes{etcd_cluster!=""} / (quoin_key_index_limit_bytes > 0) > 0.85
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: 'The key index of {{ $labels.namespace }}/{{ $labels.pod }} nears its limit. Compact, or add memory.'
+      summary: 'The key index of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} nears its limit. Compact, or add memory.'
   - alert: QuoinCertificateExpiring
     expr: quoin_certificate_expiring{etcd_cluster!=""} > 0
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: 'A certificate in --{{ $labels.flag }} of {{ $labels.namespace }}/{{ $labels.pod }} is about to expire, or has expired. Replace it; quoin status names it.'
+      summary: 'A certificate in --{{ $labels.flag }} of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} is about to expire, or has expired. Replace it; quoin status names it.'
   - alert: QuoinMemoryBudgetExhausted
     expr: rate(quoin_memory_budget_refused_total{etcd_cluster!=""}[5m]) > 0
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} refuses requests for lack of memory. Add memory, or read in pages.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} refuses requests for lack of memory. Add memory, or read in pages.'
   - alert: QuoinDataDamaged
     expr: quoin_server_replicas_differing{etcd_cluster!=""} > 0 or quoin_server_scrub_damaged{etcd_cluster!=""} > 0 or quoin_server_fenced{etcd_cluster!=""} > 0
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has found damaged or differing data. See docs/recovery.md.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} has found damaged or differing data. See docs/recovery.md.'
   - alert: EtcdClusterWithoutQuorum
     expr: etcd_operator_cluster_ready_members == 0
     for: 5m
@@ -124,14 +130,14 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} runs but does not serve. See its /readyz.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} runs but does not serve. See its /readyz.'
   # The metric is the result of the last request for /readyz.
   - alert: QuoinBackgroundTaskFailing
     expr: etcd_server_healthcheck{etcd_cluster!="",name="background_tasks"} == 0
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: 'A task of {{ $labels.namespace }}/{{ $labels.pod }}, such as lease expiry, keeps failing. See its /readyz.'
+      summary: 'A task of {{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }}, such as lease expiry, keeps failing. See its /readyz.'
   - alert: QuoinCompactionStopped
     expr: |
       etcd_debugging_mvcc_compact_revision{etcd_cluster!=""} == etcd_debugging_mvcc_compact_revision offset 1d
@@ -139,19 +145,19 @@ groups:
     for: 1h
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has made over 100,000 revisions in a day, and compacted none. Check what compacts it.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} has made over 100,000 revisions in a day, and compacted none. Check what compacts it.'
   - alert: QuoinScrubStopped
     expr: quoin_server_scrub_bytes_total{etcd_cluster!=""} offset 3d > 0 and changes(quoin_server_scrub_bytes_total[3d]) == 0
     for: 1h
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} has not verified its stored checksums for three days. See its log and --scrub-interval.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} has not verified its stored checksums for three days. See its log and --scrub-interval.'
   - alert: QuoinIssuerKeysStale
     expr: quoin_oidc_failing_issuers{etcd_cluster!=""} > 0
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.pod }} cannot fetch the keys of an OIDC issuer. See its log.'
+      summary: '{{ or $labels.namespace $labels.etcd_cluster }}/{{ or $labels.pod $labels.instance }} cannot fetch the keys of an OIDC issuer. See its log.'
   - alert: QuoinArchiverBehind
     expr: quoin_archiver_lag_seconds > 60 or quoin_archiver_failing > 0
     for: 5m
@@ -173,7 +179,7 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: 'No archiver reads the log of {{ $labels.namespace }}/{{ $labels.etcd_cluster }} any more. Check the continuous backup.'
+      summary: 'No archiver reads the log of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.etcd_cluster }} any more. Check the continuous backup.'
   # A pod that is gone or pending is no target, and so does not raise QuoinMemberDown.
   - alert: EtcdClusterMembersMissing
     expr: etcd_operator_cluster_ready_members < etcd_operator_cluster_desired_members
