@@ -86,6 +86,19 @@
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The services of the Debian package, which also work for a tarball that is unpacked to /usr/lib/quoin. -->
+    <fileSet>
+      <directory>${project.basedir}/deb/usr/lib/quoin/service</directory>
+      <outputDirectory>service</outputDirectory>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/deb/usr/lib/systemd/system</directory>
+      <outputDirectory>service</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>${project.basedir}/docs</directory>
       <outputDirectory>docs</outputDirectory>

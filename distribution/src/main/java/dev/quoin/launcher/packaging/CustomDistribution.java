@@ -47,6 +47,7 @@ public final class CustomDistribution {
             "kubernetes",
             "lib",
             "sdk",
+            "service",
             "system/dev/quoin/features",
             "CHANGELOG.md",
             "LICENSE",
@@ -200,7 +201,7 @@ public final class CustomDistribution {
                 long modified = Files.getLastModifiedTime(file.getValue()).toMillis() / 1000;
                 newest = Math.max(newest, modified);
                 if (!texts.containsKey(file.getKey())) {
-                    boolean executable = file.getKey().startsWith("bin/");
+                    boolean executable = file.getKey().matches("bin/.*|service/[^.]*");
                     add(tar, root + "/" + file.getKey(), Files.readAllBytes(file.getValue()), executable, modified);
                 }
             }

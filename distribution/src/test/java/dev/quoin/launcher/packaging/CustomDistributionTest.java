@@ -66,10 +66,17 @@ class CustomDistributionTest {
     void holdsTheFilesThatItsManualNames() throws IOException {
         file("kubernetes/helm/etcd-operator/monitoring/alerts.yaml", "groups: []");
         file("sdk/annotations.jar", "");
+        file("service/quoin.service", "");
+        file("service/start", "");
         assertThat(run("--features=few", "--tools=none", "--output=" + archive()))
                 .isZero();
         assertThat(read(archive()))
-                .containsKeys("mine/kubernetes/helm/etcd-operator/monitoring/alerts.yaml", "mine/sdk/annotations.jar");
+                .containsKeys(
+                        "mine/kubernetes/helm/etcd-operator/monitoring/alerts.yaml",
+                        "mine/sdk/annotations.jar",
+                        "mine/service/quoin.service");
+        assertThat(Program.output("tar", "-tvzf", archive(), "mine/service/start"))
+                .startsWith("-rwxr-xr-x");
     }
 
     @Test
