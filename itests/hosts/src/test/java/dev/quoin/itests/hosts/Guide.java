@@ -36,6 +36,15 @@ final class Guide {
         return new Guide(lines.subList(lines.indexOf(heading), lines.size()));
     }
 
+    /** The section whose heading begins with a text. */
+    Guide section(String start) {
+        return new Guide(lines.stream()
+                .dropWhile(line -> !line.startsWith(start))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
+                .toList());
+    }
+
     List<Step> steps() {
         return steps;
     }
