@@ -1,6 +1,5 @@
 package dev.quoin.mvcc.lease;
 
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -25,8 +24,7 @@ final class ExpirySpread {
         if (leases.size() < REVOKE_RATE) {
             return;
         }
-        leases.sort(Comparator.comparingLong((HeldLease lease) -> lease.expiryMicros)
-                .thenComparingLong(lease -> lease.id));
+        leases.sort(HeldLease::compareByExpiry);
         long windowStart = leases.get(0).expiryMicros;
         long windowEnd = windowStart + SECOND_MICROS;
         int inWindow = 0;

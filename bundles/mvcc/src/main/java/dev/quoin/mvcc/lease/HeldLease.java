@@ -26,6 +26,8 @@ final class HeldLease {
 
     final long id;
     final long ttlSeconds;
+    final LeaseSchedule.Entry expiry;
+    final LeaseSchedule.Entry checkpoint;
 
     /** Time left at the last applied checkpoint, or 0. Replicated: a renewal clears it only through the log. */
     long checkpointSeconds;
@@ -35,7 +37,8 @@ final class HeldLease {
 
     long expiryMicros = FOREVER;
 
-    private Set<ByteString> keys = new HashSet<>();
+    /** Most leases have one key or none, and get an immutable set, which is much smaller. */
+    private Set<ByteString> keys = Set.of();
 
     /** The most keys that the set has held: its table does not shrink. */
     private int keysMax;
@@ -44,14 +47,35 @@ final class HeldLease {
         this.id = id;
         this.ttlSeconds = ttlSeconds;
         this.checkpointSeconds = checkpointSeconds;
+        this.expiry = new LeaseSchedule.Entry(id);
+        this.checkpoint = new LeaseSchedule.Entry(id);
     }
 
+    /** Orders leases by their expiry, and then by their IDs. */
+    static int compareByExpiry(HeldLease one, HeldLease other) {
+        return one.expiryMicros == other.expiryMicros
+                ? Long.compare(one.id, other.id)
+                : Long.compare(one.expiryMicros, other.expiryMicros);
+    }
+
+    /** Adds a key that is not attached. */
     void attach(ByteString key) {
-        keys.add(key);
+        if (keys.isEmpty()) {
+            keys = Set.of(key);
+        } else {
+            keys = keysMax == 1 ? new HashSet<>(keys) : keys;
+            keys.add(key);
+        }
         keysMax = Math.max(keysMax, keys.size());
     }
 
+    /** Removes a key that is attached. */
     void detach(ByteString key) {
+        if (keys.size() == 1) {
+            keys = Set.of();
+            keysMax = 0;
+            return;
+        }
         keys.remove(key);
         if (keys.size() < keysMax / 4) {
             keys = new HashSet<>(keys);

@@ -18,7 +18,6 @@ import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccTxn;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,9 +132,9 @@ public final class LeaseTable implements Lessor {
             if (lease != null) {
                 lease.keys().forEach(this::detach);
                 heapBytes.addAndGet(-LEASE_BYTES);
+                expiries.remove(lease.expiry);
+                checkpoints.remove(lease.checkpoint);
             }
-            expiries.remove(id);
-            checkpoints.remove(id);
         }
         txn.delete(Bucket.LEASE, HeldLease.storedKey(id));
         deletion.end();
@@ -224,7 +223,7 @@ public final class LeaseTable implements Lessor {
         if (lease.expiryMicros < before || before <= now) {
             // The lease's entry may be too late now: it is at the extension that a new primary gave, or at the retry
             // time.
-            expiries.enter(id, lease.expiryMicros);
+            expiries.enter(lease.expiry, lease.expiryMicros);
         }
         meters.renewed.increment();
         return lease.ttlSeconds;
@@ -267,8 +266,7 @@ public final class LeaseTable implements Lessor {
     public synchronized List<Lease> leases() {
         long now = nowMicros();
         return leases.values().stream()
-                .sorted(Comparator.comparingLong((HeldLease lease) -> lease.expiryMicros)
-                        .thenComparingLong(lease -> lease.id))
+                .sorted(HeldLease::compareByExpiry)
                 .map(lease -> lease.asOf(now))
                 .toList();
     }
@@ -315,9 +313,9 @@ public final class LeaseTable implements Lessor {
             }
             if (lease.expired(now)) {
                 found.add(id);
-                expiries.enter(id, now + RETRY_MICROS);
+                expiries.enter(lease.expiry, now + RETRY_MICROS);
             } else {
-                expiries.enter(id, lease.expiryMicros);
+                expiries.enter(lease.expiry, lease.expiryMicros);
             }
         }
         return found;
@@ -355,16 +353,16 @@ public final class LeaseTable implements Lessor {
     }
 
     private void schedule(HeldLease lease, long now) {
-        expiries.enter(lease.id, lease.expiryMicros);
+        expiries.enter(lease.expiry, lease.expiryMicros);
         scheduleCheckpoint(lease, now);
     }
 
     /** Schedules a checkpoint only if a new primary would give the lease more time than one checkpoint interval. */
     private void scheduleCheckpoint(HeldLease lease, long now) {
         if (lease.startSeconds() > CHECKPOINT_SECONDS) {
-            checkpoints.enter(lease.id, now + CHECKPOINT_SECONDS * MICROS_PER_SECOND);
+            checkpoints.enter(lease.checkpoint, now + CHECKPOINT_SECONDS * MICROS_PER_SECOND);
         } else {
-            checkpoints.remove(lease.id);
+            checkpoints.remove(lease.checkpoint);
         }
     }
 
