@@ -2,6 +2,7 @@ package dev.quoin.v3;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quoin.api.shares.MemoryShare;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.calls.stream.TransportStream;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
@@ -25,6 +26,12 @@ final class SnapshotStream {
     /** Bytes of the database in one message, as in etcd. */
     private static final int PIECE_BYTES = 32 * 1024;
 
+    /**
+     * Bytes that may wait for the connection. With a single piece, the sender would wait for a turn of the event loop after each, and a
+     * busy loop takes many milliseconds for that.
+     */
+    private static final int UNSENT_BYTES_MAX = (int) Math.min(1 << 20, MemoryShare.NETWORK.bytes() / 64);
+
     /** Time after which the call is reset if its client reads nothing. */
     private static final int STALL_SECONDS_MAX = 60;
 
@@ -46,6 +53,7 @@ final class SnapshotStream {
     SnapshotStream(ServerCall<?, SnapshotResponse> call, BooleanSupplier contended) {
         this.call = call;
         this.contended = contended;
+        call.setOnReadyThreshold(UNSENT_BYTES_MAX);
     }
 
     /** Sends the whole image and ends the call; returns when that is done or the client is gone. */
