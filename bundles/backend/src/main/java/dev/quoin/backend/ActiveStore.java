@@ -62,7 +62,7 @@ final class ActiveStore implements ActiveBackend {
         this.configured = configured;
     }
 
-    /** Limits copies of the store to this many bytes per second; 0 for no limit. */
+    /** Limits copies of the store to this many bytes per second; 0 for no limit, or {@link RateLimiter#NOT_SET}. */
     void copyRate(long bytesPerSecond) {
         limiter.rate(bytesPerSecond);
     }

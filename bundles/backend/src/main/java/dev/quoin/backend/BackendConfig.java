@@ -12,7 +12,7 @@ import dev.quoin.backend.migration.RateLimiter;
 
     int backend$_$batch$_$limit() default Batching.DEFAULT_OPERATIONS;
 
-    long backend$_$copy$_$rate() default RateLimiter.DEFAULT_BYTES_PER_SECOND;
+    long backend$_$copy$_$rate() default RateLimiter.NOT_SET;
 
     String data$_$dir() default "";
 

@@ -23,8 +23,9 @@ final class Configurations {
     /** The letters of {@code flags.txt}. */
     static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT, "k", ENCRYPTION);
 
-    /** Passed on only if they are given. The member otherwise goes by the size of its entries, and by its store's default retention. */
-    private static final Set<String> ONLY_IF_GIVEN = Set.of("snapshot-catchup-entries", "auto-compaction-retention");
+    /** Passed on only if they are given. The member otherwise goes by the size of its entries, its store's default retention, and its disk's speed. */
+    private static final Set<String> ONLY_IF_GIVEN =
+            Set.of("snapshot-catchup-entries", "auto-compaction-retention", "backend-copy-rate");
 
     private final Settings settings;
 

@@ -38,6 +38,15 @@ class ConfigurationsTest {
     }
 
     @Test
+    void passesTheCopyRateOnlyIfItIsGiven() throws IOException {
+        assertThat(Launched.with(directory, "--data-dir=d").configuration(Configurations.MEMBER))
+                .doesNotContainKey("backend-copy-rate");
+        assertThat(Launched.with(directory, "--data-dir=d", "--backend-copy-rate=67108864")
+                        .configuration(Configurations.MEMBER))
+                .containsEntry("backend-copy-rate", 67_108_864L);
+    }
+
+    @Test
     void passesTheCatchUpEntriesOnlyIfTheyAreGiven() throws IOException {
         assertThat(Launched.with(directory, "--data-dir=d", "--compatibility-level=3.6")
                         .configuration(Configurations.MEMBER))

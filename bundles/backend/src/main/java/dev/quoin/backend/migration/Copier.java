@@ -207,6 +207,8 @@ final class Copier {
     }
 
     private final class CopyProgress implements SnapshotCopy.Progress {
+        private final RateLimiter limiter = dependencies.limiter();
+        private final SyncSpacing spacing = new SyncSpacing();
 
         @Override
         public void writing(long bytes) throws BackendException {
@@ -214,11 +216,25 @@ final class Copier {
         }
 
         @Override
+        public void syncing() {
+            spacing.beforeSync(() -> limiter.isSet() || isPressed() || migration.isCanceled());
+        }
+
+        @Override
+        public void synced() {
+            spacing.afterSync();
+        }
+
+        @Override
         public void copied(long keys, long bytes) throws BackendException {
             report.copied(keys, bytes);
-            if (!Objects.requireNonNull(held).isPressed()) {
-                dependencies.limiter().acquire(bytes, migration::isCanceled);
+            if (limiter.isSet() && !isPressed()) {
+                limiter.acquire(bytes, migration::isCanceled);
             }
+        }
+
+        private boolean isPressed() {
+            return Objects.requireNonNull(held).isPressed();
         }
     }
 }

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * the writer thread. Transactions continue throughout. A crash leaves the old directory valid before the marker's rename and
  * the new one after it; a failure before the rename leaves the store as it was.
  *
- * <p>A migration never slows the writers down. It takes at least the size in use divided by {@code backend-copy-rate},
- * plus the time to read the copy back; a changed rate also applies to a running copy. If the writes outrun it, {@link Pins}
- * first lifts that rate, and then cancels it. A switch to {@code memory} first
+ * <p>A migration never slows the writers down. It copies at {@code backend-copy-rate} if that is set, and else as {@link SyncSpacing}
+ * allows; a changed rate also applies to a running copy. If the writes outrun it, {@link Pins}
+ * first lifts that limit, and then cancels it. A switch to {@code memory} first
  * writes a checkpoint, unless a recent one exists. A defragmentation first waits for an earlier one, and for at most 10
  * minutes for a pending compaction.
  */

@@ -8,7 +8,10 @@ import java.util.function.LongSupplier;
 
 /** Limits the bytes per second of all copies of a store together: migrations and checkpoints. Any thread. */
 public final class RateLimiter {
-    public static final long DEFAULT_BYTES_PER_SECOND = 64L << 20;
+    /** The rate of a member whose user has given none. Checkpoints then have the default, and migrations a {@link SyncSpacing}. */
+    public static final long NOT_SET = -1;
+
+    private static final long DEFAULT_BYTES_PER_SECOND = 64L << 20;
 
     /** Credit that an idle limiter keeps, and the shortest sleep. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -19,6 +22,7 @@ public final class RateLimiter {
     private final LongSupplier clock;
     private final LongConsumer sleep;
     private long bytesPerSecond;
+    private boolean set = true;
 
     /** When the bytes acquired so far are paid for. */
     private long dueNanos;
@@ -34,12 +38,19 @@ public final class RateLimiter {
         this.dueNanos = clock.getAsLong();
     }
 
-    /** Sets the limit, also for copies in progress; 0 or less for none. */
-    public synchronized void rate(long changed) {
+    /** Sets the limit, also for copies in progress; 0 for none. */
+    public synchronized void rate(long given) {
+        set = given != NOT_SET;
+        long changed = set ? given : DEFAULT_BYTES_PER_SECOND;
         if (changed != bytesPerSecond) {
             bytesPerSecond = changed;
             dueNanos = clock.getAsLong();
         }
+    }
+
+    /** Returns false while the rate is {@link #NOT_SET}. */
+    synchronized boolean isSet() {
+        return set;
     }
 
     /** Waits until the bytes fit the rate, or until {@code canceled} says true. */

@@ -32,6 +32,12 @@ public final class SnapshotCopy {
         /** Called before a chunk is written. */
         default void writing(long bytes) throws BackendException {}
 
+        /** Called before a chunk is written with a sync. */
+        default void syncing() {}
+
+        /** Called after that sync. */
+        default void synced() {}
+
         void copied(long keys, long bytes) throws BackendException;
     }
 
@@ -69,9 +75,14 @@ public final class SnapshotCopy {
     private void write(Chunk chunk, Backend to) throws BackendException {
         progress.writing(chunk.bytes);
         unsynced += chunk.bytes;
-        boolean sync = unsynced >= UNSYNCED_BYTES_MAX;
-        to.apply(chunk, sync ? Durability.SYNCED : Durability.BUFFERED);
-        unsynced = sync ? 0 : unsynced;
+        if (unsynced >= UNSYNCED_BYTES_MAX) {
+            progress.syncing();
+            to.apply(chunk, Durability.SYNCED);
+            progress.synced();
+            unsynced = 0;
+        } else {
+            to.apply(chunk, Durability.BUFFERED);
+        }
         progress.copied(chunk.size(), chunk.bytes);
         chunk.clear();
     }

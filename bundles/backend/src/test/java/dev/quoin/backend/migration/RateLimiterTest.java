@@ -23,6 +23,16 @@ class RateLimiterTest {
     }
 
     @Test
+    void aRateThatIsNotSetHoldsTheDefaultAndDiffersFromTheSameRateGiven() {
+        limiter.rate(RateLimiter.NOT_SET);
+        limiter.acquire(640 << 20, () -> false);
+        assertThat(nanos / 1_000_000).isBetween(9_970L, 10_000L);
+        assertThat(limiter.isSet()).isFalse();
+        limiter.rate(64 << 20);
+        assertThat(limiter.isSet()).isTrue();
+    }
+
+    @Test
     void zeroMeansNoLimit() {
         limiter.rate(0);
         limiter.acquire(1L << 40, () -> false);
