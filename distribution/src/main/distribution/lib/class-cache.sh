@@ -1,5 +1,4 @@
-# Sourced by bin/etcd, bin/etcdctl and bin/share-classes (after find-java.sh): names the server's class
-# cache, and decides whether a cache may be loaded.
+# Sourced by run-java.sh: names the class caches, which are the JVM's ahead-of-time caches, and decides whether one may be loaded.
 
 # shared_bundles: prints the bundles that go on the class path, since the JVM caches what is there. Third-party bundles keep
 # their own class loaders, and so does SCR, which looks up the bundle of its class loader.
@@ -8,16 +7,37 @@ shared_bundles() {
   cd "$home" && find $(cat lib/all.bundles) -name '*.jar' ! -path 'system/own/*' ! -name 'org.apache.felix.scr-*' 2>/dev/null | LC_ALL=C sort
 }
 
-# find_class_cache: sets $bundles, and $cache, which may not exist yet. Its name holds a checksum of all that it depends on: the JVM,
-# the place of the distribution, and the size and time of each jar.
+# find_class_cache: sets $bundles, and $cache to the server's.
 find_class_cache() {
   bundles=$(shared_bundles)
-  # shellcheck disable=SC2086 # Maven coordinates have no spaces
-  key=$(cd "$home" && set -- "$jvm/lib/modules" lib/*.jar $bundles && {
+  set -- "$home"/lib/*.jar
+  for jar in $bundles; do
+    set -- "$@" "$home/$jar"
+  done
+  name_cache classes "$@"
+}
+
+# find_tool_cache NAME: sets $cache to that of the tool whose class path is $path.
+find_tool_cache() {
+  set -f
+  IFS=:
+  # shellcheck disable=SC2086 # the jars
+  set -- "$1" $path
+  unset IFS
+  set +f
+  name_cache "$@"
+}
+
+# name_cache NAME JAR...: sets $cache, which may not exist yet. Its name holds a checksum of all that it depends on: the JVM,
+# the place of the distribution, and the size and time of each jar. The JVM itself would not notice that a jar has changed.
+name_cache() {
+  name=$1
+  shift
+  key=$({
     echo "$home $build"
-    if [ -d /proc/self ]; then stat -L -c '%s %Y' "$@"; else stat -L -f '%z %m' "$@"; fi
+    if [ -d /proc/self ]; then exec stat -L -c '%s %Y' "$jvm/lib/modules" "$@"; else exec stat -L -f '%z %m' "$jvm/lib/modules" "$@"; fi
   } 2>/dev/null | cksum)
-  name=classes-$version-${key%% *}.aot
+  name=$name-$version-${key%% *}.aot
   cache=$home/shared/$name
   [ ! -r "$cache" ] && [ ! -w "$home/shared" ] && { [ -e "$home/shared" ] || [ ! -w "$home" ]; } || return 0
 
@@ -92,4 +112,41 @@ is_protected() {
 # make_cache_directory: creates the directory of $cache, and succeeds if a cache may be written there.
 make_cache_directory() {
   (umask 022 && mkdir -p "${cache%/*}") 2>/dev/null && check_class_cache
+}
+
+# keep_cache FILE: gives a new cache its name, and deletes those that it replaces. A JVM maps a cache unchecked, so it must be on
+# the disk before it has that name.
+keep_cache() {
+  sync "$1" && mv -f "$1" "$cache" || return 1
+  for old in "${cache%-*}-"*; do
+    case $old in
+      "$cache") ;;
+      *.aot | *.lock) rm -rf "$old" ;;
+    esac
+  done
+}
+
+# record_tool_cache FILE CLASS [ARGUMENT...]: replaces the shell by a JVM that runs the class, and then writes its cache into the file.
+# Adapters are machine code for this processor, and an image runs on others. Recorded profiles would make the JVM compile
+# methods that a short command does not need.
+record_tool_cache() {
+  umask 022
+  # The caller's endpoints, users and other settings are not for the training's commands.
+  quoin_environment=
+  # shellcheck disable=SC2046 # names of variables
+  unset $(env | sed -n 's/^\(ETCDCTL_[A-Z0-9_]*\)=.*/\1/p')
+  options="$options -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining"
+  class_cache_option "-XX:AOTCacheOutput=$1"
+  shift
+  start_java "$path" "$@" </dev/null
+}
+
+# use_tool_cache: adds the option for $trusted, unless the user's options rule it out.
+use_tool_cache() {
+  [ -z "$trusted" ] || [ -n "$openj9" ] || user_sets_class_cache || class_cache_option "-XX:AOTCache=$trusted"
+}
+
+# user_sets_class_cache: the JVM refuses some of these options beside our own class cache.
+user_sets_class_cache() {
+  user_sets -Xshare: -XX:SharedArchiveFile= -XX:ArchiveClassesAtExit= -XX:AOT -XX:DumpLoadedClassList=
 }

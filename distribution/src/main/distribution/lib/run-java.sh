@@ -7,6 +7,7 @@
 java='' openj9=''
 . "$home/lib/find-java.sh"
 . "$home/lib/size-memory.sh"
+. "$home/lib/class-cache.sh"
 
 # Arguments and file names are UTF-8 in any locale; the JVM takes their encoding from the locale alone.
 use_utf8() {
@@ -106,10 +107,18 @@ tool_options() {
   [ -n "$collector" ] || default -XX:+UseSerialGC
   # Go sends the password of HTTPS_PROXY when it opens a tunnel.
   default -Djdk.http.auth.tunneling.disabledSchemes=
+  # A class cache that does not fit only makes the start slower, so it needs no warning.
+  default -Xlog:cds=off '-Xlog:aot*=off'
   case "$* " in
     "etcd-operator "* | "etcdctl"*" snapshot"*" save "* | *".Etcdutl "* | *".Quoin"*" archive "*) choose_compiler optimising ;;
     *) choose_compiler quick ;;
   esac
+  # The bytes of a snapshot are garbage at once. A small young generation keeps them in the processor's cache.
+  case "$collector $* " in
+    " etcdctl"*" snapshot"*" save "* | " "*".Etcdutl"*" snapshot "*) default -Xmn8m ;;
+  esac
+  # Reflection would generate classes for the few calls that a command makes.
+  [ "$1" = etcd-operator ] || default -Djdk.reflect.useNativeAccessorOnly=true
   [ "$compiler" = quick ] || while read -r line; do
     case $line in -*) default "$line" ;; esac
   done <"$home/lib/bulk.options"
@@ -228,6 +237,14 @@ compiler_options() {
   default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"
 }
 
+# may_ignore_interrupts: fails if Linux says that this process does not ignore SIGINT, which is the second bit of the mask.
+may_ignore_interrupts() {
+  [ -r /proc/self/status ] || return 0
+  while read -r quoin_field quoin_mask; do
+    case $quoin_field$quoin_mask in SigIgn:*[014589cd]) return 1 ;; esac
+  done </proc/self/status
+}
+
 # start_java CLASS_PATH CLASS [ARGUMENT...]: in place of this process, with the name by which this script was started.
 # If $quoin_environment holds the output of "export -p", those variables get their values back.
 start_java() {
@@ -249,7 +266,7 @@ start_java() {
   # env would take a path with "=" for a variable.
   case $1 in
     *=*) ;;
-    *) ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=INT "$@" ;;
+    *) ! may_ignore_interrupts || ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=INT "$@" ;;
   esac
   eval "${quoin_environment:-}"
   use_utf8
@@ -265,12 +282,19 @@ add_bundles() {
   done <"$home/lib/$1.bundles"
 }
 
-# run_tool CLASS [ARGUMENT...]: starts a class of ctl.jar, with the bundles as plain jars.
-run_tool() {
-  tool_options "$@"
+# find_tools: sets $path to ctl.jar with the bundles as plain jars, and $cache to its class cache.
+find_tools() {
   path=$home/lib/launcher.jar:$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
   path=$path:$home/lib/client.jar:$home/lib/archiver.jar:$home/lib/snakeyaml.jar
   add_bundles all
+  find_tool_cache tools
+}
+
+# run_tool CLASS [ARGUMENT...]: starts a class of ctl.jar.
+run_tool() {
+  tool_options "$@"
+  find_tools
+  ! check_class_cache || use_tool_cache
   # Only "quoin archive" needs the SDKs of the object stores and Tink; any other command would search them for services.
   case " $* " in
     *".Quoin archive "* | *".Quoin "*" archive "*)

@@ -32,8 +32,9 @@ class ClassCacheIT {
             #!/bin/sh
             case "$*" in
               *launcher.Main*) echo "$*"; cat ;;
-              *etcdctl.Etcdctl*) echo "$*" ;;
-              *etcdctl.Training*) for word; do case $word in -XX:ArchiveClassesAtExit=*) echo classes >"${word#*=}" ;; esac; done ;;
+              *etcdctl.Etcdctl* | *etcdutl.Etcdutl*) echo "$*" ;;
+              *etcd?tl.Training*)
+                for word; do case $word in -XX:AOTCacheOutput=*) echo "user=$ETCDCTL_USER" >"${word#*=}" ;; esac; done ;;
               *ctl.training.Training*)
                 shift $(($# - 3))
                 echo "features=$2" >>"$TRAININGS"
@@ -130,7 +131,42 @@ class ClassCacheIT {
         assertThat(options(Map.of())).doesNotContain("AOTCache", BUNDLE);
         share(Map.of(), "--if-missing");
         assertThat(options(Map.of())).contains("AOTCache");
-        assertThat(home.resolve("shared").toFile().list()).hasSize(2);
+        assertThat(home.resolve("shared").toFile().list())
+                .extracting(name -> name.replaceFirst("-\\d+\\.aot$", ""))
+                .containsExactlyInAnyOrder("classes-25", "classes-26", "tools-25", "tools-26");
+    }
+
+    /** The JVM would run the cached classes of the old jar, whatever the time of the new one. */
+    @Test
+    void theToolsLoadTheirCachesUntilAJarChanges() throws Exception {
+        Files.copy(BUILT.resolve("bin/etcdctl"), home.resolve("bin/etcdctl"), StandardCopyOption.REPLACE_EXISTING);
+        Path jar = Files.writeString(home.resolve("lib/client.jar"), "one");
+        share(Map.of("ETCDCTL_USER", "root"));
+        assertThat(tool("etcdctl", Map.of())).contains("-XX:AOTCache=" + home.resolve("shared/etcdctl-25-"));
+        assertThat(tool("etcdutl", Map.of())).contains("-XX:AOTCache=" + home.resolve("shared/tools-25-"));
+        assertThat(tool("etcdutl", Map.of("QUOIN_JAVA_OPTS", "-Xshare:off"))).doesNotContain("AOTCache");
+        Path old = cacheOf("etcdctl").getFirst();
+        assertThat(old).hasContent("user=");
+
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+        assertThat(tool("etcdutl", Map.of())).doesNotContain("AOTCache");
+        assertThat(tool("etcdctl", Map.of())).doesNotContain("AOTCache");
+        Await.that("the cache that etcdctl makes in the background")
+                .atMost(PATIENCE)
+                .until(() -> cacheOf("etcdctl").size() == 1 && !Files.exists(old));
+        assertThat(tool("etcdctl", Map.of())).contains("AOTCache");
+    }
+
+    private List<Path> cacheOf(String tool) throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("shared"))) {
+            return files.filter(file -> file.getFileName().toString().startsWith(tool))
+                    .toList();
+        }
+    }
+
+    /** What a tool's script gives to the JVM. */
+    private String tool(String name, Map<String, String> variables) throws Exception {
+        return finish(start(home.resolve("bin").resolve(name), variables), 0);
     }
 
     @Test
@@ -149,7 +185,6 @@ class ClassCacheIT {
     @Test
     void aCacheThatAnotherUserCanChangeIsNotLoaded() throws Exception {
         Files.copy(BUILT.resolve("bin/etcdctl"), home.resolve("bin/etcdctl"), StandardCopyOption.REPLACE_EXISTING);
-        Files.setLastModifiedTime(Files.createFile(home.resolve("lib/etcdctl.jar")), FileTime.fromMillis(0));
         mode(home.resolve("lib"), "755");
         mode(home, "555");
         share(Map.of());
@@ -192,8 +227,10 @@ class ClassCacheIT {
     private void assertLoaded(boolean loaded) throws Exception {
         String member = options(Map.of());
         assertThat(member.contains("AOTCache")).as(member).isEqualTo(loaded);
-        String etcdctl = finish(start(home.resolve("bin/etcdctl"), Map.of()), 0);
-        assertThat(etcdctl.contains("SharedArchiveFile")).as(etcdctl).isEqualTo(loaded);
+        for (String name : List.of("etcdctl", "etcdutl")) {
+            String options = tool(name, Map.of());
+            assertThat(options.contains("AOTCache")).as(options).isEqualTo(loaded);
+        }
     }
 
     private static void mode(Path file, String octal) throws IOException {

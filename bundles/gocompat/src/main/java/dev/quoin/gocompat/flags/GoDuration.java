@@ -23,29 +23,51 @@ public final class GoDuration {
                 .longValueExact();
     }
 
-    /** Nanoseconds; the exception's message is that of Go's {@code time.ParseDuration}. */
+    /** As {@link #parse}, in nanoseconds. */
     public static BigDecimal nanos(String text) throws FlagValueException {
+        return BigDecimal.valueOf(parse(text).toNanos());
+    }
+
+    /**
+     * The exception's message is that of Go's {@code time.ParseDuration}. It needs no {@link BigDecimal}, whose initialization is slow
+     * enough to show in the time of a command.
+     */
+    public static Duration parse(String text) throws FlagValueException {
         boolean negative = text.startsWith("-");
         String rest = negative || text.startsWith("+") ? text.substring(1) : text;
         if (rest.equals("0")) {
-            return BigDecimal.ZERO;
+            return Duration.ZERO;
         }
-        BigDecimal nanos = BigDecimal.ZERO;
+        long nanos = 0;
         Matcher part = PART.matcher(rest);
         int end = 0;
-        while (end < rest.length() && part.find(end) && part.start() == end) {
-            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit(part.group(2), text)));
-            end = part.end();
+        try {
+            while (end < rest.length() && part.find(end) && part.start() == end) {
+                nanos = Math.addExact(nanos, times(part.group(1), unit(part.group(2), text)));
+                end = part.end();
+            }
+        } catch (ArithmeticException | NumberFormatException tooLarge) {
+            throw invalid(text);
         }
-        if (rest.isEmpty() || end < rest.length() || nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-            throw new FlagValueException("time: invalid duration " + Quoted.text(text));
+        if (rest.isEmpty() || end < rest.length()) {
+            throw invalid(text);
         }
-        return negative ? nanos.negate() : nanos;
+        return Duration.ofNanos(negative ? -nanos : nanos);
     }
 
-    /** As {@link #nanos}, without fractions of a nanosecond. */
-    public static Duration parse(String text) throws FlagValueException {
-        return Duration.ofNanos(nanos(text).longValue());
+    /** Multiplies a decimal number by a unit, and drops the fraction of the result. */
+    private static long times(String number, long unit) {
+        int point = number.contains(".") ? number.indexOf('.') : number.length();
+        long fraction = 0;
+        for (int i = number.length() - 1; i > point; i--) {
+            fraction = (fraction + (number.charAt(i) - '0') * unit) / 10;
+        }
+        long whole = point == 0 ? 0 : Long.parseLong(number, 0, point, 10);
+        return Math.addExact(Math.multiplyExact(whole, unit), fraction);
+    }
+
+    private static FlagValueException invalid(String text) {
+        return new FlagValueException("time: invalid duration " + Quoted.text(text));
     }
 
     /** Such as {@code 1h2m3.5s}, {@code 880.144µs} or {@code 0s}. */
@@ -69,19 +91,18 @@ public final class GoDuration {
         return BigDecimal.valueOf(unscaled, scale).stripTrailingZeros().toPlainString();
     }
 
-    private static BigDecimal unit(String unit, String text) throws FlagValueException {
-        return BigDecimal.valueOf(
-                switch (unit) {
-                    case "ns" -> 1L;
-                    case "us", "µs", "μs" -> 1_000L;
-                    case "ms" -> NANOS_PER_MILLI;
-                    case "s" -> 1_000 * NANOS_PER_MILLI;
-                    case "m" -> 60_000 * NANOS_PER_MILLI;
-                    case "h" -> 3_600_000 * NANOS_PER_MILLI;
-                    case "" -> throw new FlagValueException("time: missing unit in duration " + Quoted.text(text));
-                    default ->
-                        throw new FlagValueException(
-                                "time: unknown unit " + Quoted.text(unit) + " in duration " + Quoted.text(text));
-                });
+    private static long unit(String unit, String text) throws FlagValueException {
+        return switch (unit) {
+            case "ns" -> 1L;
+            case "us", "µs", "μs" -> 1_000L;
+            case "ms" -> NANOS_PER_MILLI;
+            case "s" -> 1_000 * NANOS_PER_MILLI;
+            case "m" -> 60_000 * NANOS_PER_MILLI;
+            case "h" -> 3_600_000 * NANOS_PER_MILLI;
+            case "" -> throw new FlagValueException("time: missing unit in duration " + Quoted.text(text));
+            default ->
+                throw new FlagValueException(
+                        "time: unknown unit " + Quoted.text(unit) + " in duration " + Quoted.text(text));
+        };
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.gocompat.flags;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
@@ -27,6 +28,26 @@ class GoDurationTest {
     void printsAndReadsAsGoDoes(long nanos, String text) throws FlagValueException {
         assertThat(GoDuration.text(Duration.ofNanos(nanos))).isEqualTo(text);
         assertThat(GoDuration.parse(text)).isEqualTo(Duration.ofNanos(nanos));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ".5s, 500000000",
+        "5.s, 5000000000",
+        "1.9ns, 1",
+        "0.3333333333333333333h, 1199999999999",
+        "0.100000000000000000000h, 360000000000",
+        "00000000000000000000001ms, 1000000",
+        "9223372036854775.807us, 9223372036854775807"
+    })
+    void dropsWhatIsLessThanANanosecond(String text, long nanos) throws FlagValueException {
+        assertThat(GoDuration.parse(text)).isEqualTo(Duration.ofNanos(nanos));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9223372036854775808ns", "9223372036854775.808us", "3000000h", "2000000h2000000h"})
+    void refusesADurationThatOverflows(String text) {
+        assertThatThrownBy(() -> GoDuration.parse(text)).hasMessage("time: invalid duration \"%s\"", text);
     }
 
     @Seeded

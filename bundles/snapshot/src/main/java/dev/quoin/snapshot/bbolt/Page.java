@@ -153,8 +153,7 @@ final class Page {
     }
 
     private byte[] slice(int from, int length) {
-        byte[] copy = new byte[length];
-        bytes.get(from, copy);
-        return copy;
+        int start = bytes.arrayOffset() + from;
+        return Arrays.copyOfRange(bytes.array(), start, start + length);
     }
 }

@@ -186,7 +186,7 @@ final class MarkedSecretsTest {
         succeeds(script + " --user=root:PW version");
         Await.until("the class cache", () -> {
             try (Stream<Path> files = Files.list(home.resolve("shared"))) {
-                return files.allMatch(file -> file.toString().endsWith(".jsa"));
+                return files.allMatch(file -> file.toString().endsWith(".aot"));
             }
         });
     }

@@ -3,6 +3,8 @@ package dev.quoin.ctl.etcdutl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.common.datadir.StoreSchema;
@@ -38,7 +40,10 @@ final class Schema {
 
     /** The user's key in a record of the bucket {@code key}. */
     static ByteString userKey(byte[] record) throws IOException {
-        return KeyValue.parseFrom(record).getKey();
+        // The value is not copied, and the key is, so that it does not keep the record.
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
+        input.enableAliasing(true);
+        return ByteString.copyFrom(KeyValue.parseFrom(input).getKey().asReadOnlyByteBuffer());
     }
 
     static byte[] number(long value) {

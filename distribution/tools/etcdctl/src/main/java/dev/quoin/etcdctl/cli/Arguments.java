@@ -109,7 +109,7 @@ public final class Arguments {
 
     public Duration duration(String name) {
         try {
-            return Duration.ofNanos(Math.max(0, GoDuration.nanos(text(name)).longValue()));
+            return Duration.ofNanos(Math.max(0, GoDuration.parse(text(name)).toNanos()));
         } catch (FlagValueException e) {
             throw invalid(name, "not a duration such as 5s or 1m30s");
         }

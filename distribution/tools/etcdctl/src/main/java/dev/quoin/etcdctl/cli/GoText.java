@@ -1,12 +1,12 @@
 package dev.quoin.etcdctl.cli;
 
-import dev.quoin.gocompat.json.GoJson;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Go's text formats, which scripts see in etcdctl's input and output. */
@@ -88,16 +88,14 @@ public final class GoText {
         return "[" + String.join(" ", elements) + "]";
     }
 
-    /** As {@code encoding/json} prints maps, lists, strings, numbers, booleans and null. */
+    /** Returns the text that {@link JsonWriter} writes. */
     public static String json(@Nullable Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(entry -> json(entry.getKey()) + ":" + json(entry.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
+        ByteString.Output out = ByteString.newOutput();
+        try {
+            new JsonWriter(out).write(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        if (value instanceof List<?> list) {
-            return list.stream().map(GoText::json).collect(Collectors.joining(",", "[", "]"));
-        }
-        return value instanceof String text ? GoJson.quote(text) : String.valueOf(value);
+        return Utf8.text(out.toByteString());
     }
 }

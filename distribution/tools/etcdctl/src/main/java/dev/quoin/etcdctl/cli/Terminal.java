@@ -96,6 +96,16 @@ public final class Terminal {
         }
     }
 
+    /** Prints a value as one line of JSON, without holding that text. */
+    public synchronized void printJson(@Nullable Object value) {
+        try {
+            new JsonWriter(out).write(value);
+            out.write('\n');
+        } catch (IOException e) {
+            throw outputFailed(e);
+        }
+    }
+
     public synchronized void flush() {
         try {
             endProgress();

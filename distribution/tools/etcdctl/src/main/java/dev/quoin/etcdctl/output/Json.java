@@ -1,12 +1,11 @@
 package dev.quoin.etcdctl.output;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.UnsignedLong;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
-import java.math.BigDecimal;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +19,9 @@ public final class Json {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isRepeated() && message.getRepeatedFieldCount(field) > 0) {
+                // Each element is converted when it is printed.
                 List<?> elements = (List<?>) message.getField(field);
-                json.put(
-                        field.getName(),
-                        elements.stream().map(one -> value(field, one, level)).toList());
+                json.put(field.getName(), Lists.transform(elements, one -> value(field, one, level)));
             } else if (!field.isRepeated() && message.hasField(field)) {
                 Object value = value(field, message.getField(field), level);
                 if (message instanceof ResponseOp) {
@@ -45,10 +43,6 @@ public final class Json {
         return json;
     }
 
-    public static String base64(ByteString bytes) {
-        return Base64.getEncoder().encodeToString(bytes.toByteArray());
-    }
-
     private static String goName(FieldDescriptor field) {
         return "R" + field.getJsonName().substring(1);
     }
@@ -56,9 +50,8 @@ public final class Json {
     private static Object value(FieldDescriptor field, Object value, int level) {
         return switch (field.getType()) {
             case MESSAGE -> of((Message) value, level);
-            case BYTES -> base64((ByteString) value);
             case ENUM -> ((EnumValueDescriptor) value).getNumber();
-            case UINT64 -> new BigDecimal(Long.toUnsignedString((Long) value));
+            case UINT64 -> UnsignedLong.fromLongBits((Long) value);
             case UINT32 -> Integer.toUnsignedLong((Integer) value);
             default -> value;
         };

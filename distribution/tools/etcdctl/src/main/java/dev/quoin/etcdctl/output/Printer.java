@@ -70,7 +70,7 @@ public final class Printer {
         }
 
         public Result json(Supplier<@Nullable Object> value) {
-            formats.put("json", () -> terminal.println(GoText.json(value.get())));
+            formats.put("json", () -> terminal.printJson(value.get()));
             return this;
         }
 

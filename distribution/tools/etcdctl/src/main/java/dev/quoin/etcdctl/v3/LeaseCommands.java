@@ -109,7 +109,7 @@ final class LeaseCommands {
                         "granted-ttl",
                         lease.getGrantedTTL(),
                         "keys",
-                        keys.isEmpty() ? null : keys.stream().map(Json::base64).toList())
+                        keys.isEmpty() ? null : keys)
                 .simple("lease " + Printer.lease(lease.getID()) + " " + state)
                 .fields(() -> {
                     fields(session, lease.getHeader(), lease.getID(), lease.getTTL());

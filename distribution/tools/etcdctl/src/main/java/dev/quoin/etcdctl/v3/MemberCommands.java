@@ -1,5 +1,6 @@
 package dev.quoin.etcdctl.v3;
 
+import com.google.common.primitives.UnsignedLong;
 import com.google.protobuf.Message;
 import dev.quoin.etcdctl.cli.Command;
 import dev.quoin.etcdctl.cli.Exit;
@@ -20,7 +21,6 @@ import dev.quoin.rpc.etcdserverpb.MemberUpdateRequest;
 import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
-import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,8 +145,8 @@ final class MemberCommands {
     }
 
     private static @Nullable Object withHexIds(String name, @Nullable Object value, int level) {
-        if (value instanceof BigDecimal id && name.matches("ID|cluster_id|member_id")) {
-            return id.toBigInteger().toString(16);
+        if (value instanceof UnsignedLong id && name.matches("ID|cluster_id|member_id")) {
+            return id.toString(16);
         }
         if (value instanceof List<?> list) {
             return list.stream().map(element -> withHexIds("", element, level)).toList();

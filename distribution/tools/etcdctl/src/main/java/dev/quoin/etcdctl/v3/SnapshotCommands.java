@@ -1,38 +1,21 @@
 package dev.quoin.etcdctl.v3;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
 import dev.quoin.common.file.AtomicFile;
 import dev.quoin.etcdctl.cli.Command;
 import dev.quoin.etcdctl.cli.Etcdutl;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
-import dev.quoin.gocompat.text.ByteSize;
 import dev.quoin.os.FailureText;
 import dev.quoin.os.FileModes;
-import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
-import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
-import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
-import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 
 /** {@code snapshot}, and {@code migrate}. All but {@code snapshot save} work on files, and are {@code etcdutl}'s. */
 final class SnapshotCommands {
-    private static final int DIGEST_BYTES = 32;
-    private static final int PAGE_BYTES = 512;
-
     private SnapshotCommands() {}
 
     static List<Command<Session>> all() {
@@ -106,7 +89,11 @@ final class SnapshotCommands {
         Path part = Path.of(file + ".part");
         StringBuilder version = new StringBuilder();
         try {
-            AtomicFile.write(file, part, out -> version.append(download(session, out)), FileModes.ownerOnlyFile(file));
+            AtomicFile.write(
+                    file,
+                    part,
+                    out -> version.append(SnapshotDownload.run(session, out)),
+                    FileModes.ownerOnlyFile(file));
             AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException e) {
             throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + FailureText.of(e, part) + ")");
@@ -119,38 +106,5 @@ final class SnapshotCommands {
         if (session.level >= 6 && !version.isEmpty()) {
             session.println("Server version " + version);
         }
-    }
-
-    private static String download(Session session, FileChannel out) throws IOException {
-        CallOptions options = session.arguments.has("command-timeout") ? session.deadline() : CallOptions.DEFAULT;
-        Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
-                session.client().channel(),
-                MaintenanceGrpc.getSnapshotMethod(),
-                options,
-                SnapshotRequest.getDefaultInstance());
-        Thread main = Thread.currentThread();
-        CompletableFuture<?> unused = session.terminal.trapSignals().thenRun(main::interrupt);
-        Hasher digest = Hashing.sha256().newHasher();
-        ByteString tail = ByteString.EMPTY;
-        String version = "";
-        while (pieces.hasNext()) {
-            SnapshotResponse piece = pieces.next();
-            version = version.isEmpty() ? piece.getVersion() : version;
-            piece.getBlob().writeTo(Channels.newOutputStream(out));
-            ByteString unhashed = tail.concat(piece.getBlob());
-            int body = Math.max(0, unhashed.size() - DIGEST_BYTES);
-            digest.putBytes(unhashed.substring(0, body).toByteArray());
-            tail = unhashed.substring(body);
-            session.terminal.progress(
-                    ByteSize.text(out.position()), out.position(), out.position() + piece.getRemainingBytes());
-        }
-        if (out.position() % PAGE_BYTES != DIGEST_BYTES
-                || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
-            throw Exit.error(
-                    Exit.INTERRUPTED,
-                    "the snapshot's sha256 checksum is missing or wrong;"
-                            + " nothing was saved. Try again, or give another member in --endpoints");
-        }
-        return version;
     }
 }
