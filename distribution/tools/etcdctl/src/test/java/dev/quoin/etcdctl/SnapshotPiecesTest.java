@@ -76,7 +76,9 @@ class SnapshotPiecesTest {
                 .build()
                 .start();
         try {
-            return Run.of("127.0.0.1:" + member.getPort(), "snapshot save " + directory.resolve("file"));
+            Run save = Run.of("127.0.0.1:" + member.getPort(), "snapshot save " + directory.resolve("file"));
+            assertThat(save.code()).isIn(0, 5);
+            return save;
         } finally {
             member.shutdownNow();
         }
