@@ -85,17 +85,17 @@
     <dependency>
       <groupId>org.ops4j.pax.url</groupId>
       <artifactId>pax-url-link</artifactId>
-      <version>2.6.14</version>
+      <version>3.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.ops4j.pax.url</groupId>
       <artifactId>pax-url-classpath</artifactId>
-      <version>2.6.14</version>
+      <version>3.0.3</version>
     </dependency>
     <dependency>
       <groupId>org.ops4j.pax.url</groupId>
       <artifactId>pax-url-aether</artifactId>
-      <version>2.7.0</version>
+      <version>3.0.3</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

@@ -19,9 +19,22 @@
     <!-- What "etcd-operator -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
     <josdk.version>5.5.0</josdk.version>
-    <fabric8.version>7.8.0</fabric8.version>
+    <!-- Version 8 uses Jackson 3, and the Java Operator SDK still needs Jackson 2. -->
+    <fabric8.version>7.9.0</fabric8.version>
     <cron-utils.version>9.2.1</cron-utils.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-client-bom</artifactId>
+        <version>${fabric8.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <!--
     Not installed in the framework: a jar on the class path of bin/etcd-operator. What the distribution already has is

@@ -4,6 +4,7 @@ import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.TlsKeys;
 import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.KeyToPathBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ProjectedVolumeSourceBuilder;
 import io.fabric8.kubernetes.api.model.SecretProjection;
@@ -102,7 +103,10 @@ final class MemberVolumes {
 
     /** Only this key of a CA Secret is mounted, since it may also hold the authority's private key. */
     private static List<KeyToPath> bundleItems() {
-        return List.of(new KeyToPath(TlsKeys.CA, null, EtcdContainer.CA_BUNDLE));
+        return List.of(new KeyToPathBuilder()
+                .withKey(TlsKeys.CA)
+                .withPath(EtcdContainer.CA_BUNDLE)
+                .build());
     }
 
     private static @Nullable String secretOf(Pod pod, String name) {
@@ -125,7 +129,9 @@ final class MemberVolumes {
             return;
         }
         List<KeyToPath> renamed = new ArrayList<>();
-        keys.standardKeys().forEach((file, key) -> renamed.add(new KeyToPath(key, null, file)));
+        keys.standardKeys()
+                .forEach((file, key) -> renamed.add(
+                        new KeyToPathBuilder().withKey(key).withPath(file).build()));
         ProjectedVolumeSourceBuilder files = new ProjectedVolumeSourceBuilder()
                 .addNewSource()
                 .withSecret(new SecretProjection(renamed, secret, true))
