@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
@@ -35,6 +36,16 @@ public final class FileModes {
         if (hasModes(path)) {
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
         }
+    }
+
+    /** Whether the mode lets every user read the file, or enter the directory. That is so on a file system without modes. */
+    public static boolean isOpenToAll(Path path) throws IOException {
+        return !hasModes(path)
+                || Files.getPosixFilePermissions(path)
+                        .contains(
+                                Files.isDirectory(path)
+                                        ? PosixFilePermission.OTHERS_EXECUTE
+                                        : PosixFilePermission.OTHERS_READ);
     }
 
     private static boolean hasModes(Path path) {

@@ -7,6 +7,7 @@ import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.BundleName;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.os.FailureText;
+import dev.quoin.os.FileModes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -131,6 +132,7 @@ public final class CustomDistribution {
                         + "\n");
         DistributionCheck.check(files.values());
         try {
+            refusePrivateSettings();
             takeOver(files);
             replacements.rewrite(files).forEach(texts::putIfAbsent);
             files.keySet().removeIf(tools::leavesOut);
@@ -163,6 +165,27 @@ public final class CustomDistribution {
             return Files.mismatch(jar, other) < 0;
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot read " + other + ": " + FailureText.of(e, other));
+        }
+    }
+
+    /**
+     * Everybody can read what is in a tarball, so a key or a password among the settings must not get into one. Where the
+     * distribution's own files are private too, as under a strict umask, a mode says nothing.
+     */
+    private void refusePrivateSettings() throws IOException, Refusal {
+        Path settings = home.resolve("etc");
+        if (!Files.exists(settings) || !FileModes.isOpenToAll(home.resolve("lib"))) {
+            return;
+        }
+        try (Stream<Path> all = Files.walk(settings, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path path : all.filter(Files::exists).toList()) {
+                if (!path.equals(home.resolve(CHOICE_FILE)) && !FileModes.isOpenToAll(path)) {
+                    throw new Refusal(
+                            Form.RAW,
+                            path + " is private, but everybody could read it in the tarball; move it out of " + settings
+                                    + ", or run chmod a+rX on it if it holds no secret");
+                }
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.TestJar;
 import dev.quoin.launcher.DistributionCommand;
+import dev.quoin.os.FileModes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -98,6 +99,24 @@ class CustomDistributionTest {
         Files.createSymbolicLink(home.resolve("etc"), Files.move(home.resolve("etc"), directory.resolve("settings")));
         assertThat(run("--features=few", "--output", archive().toString())).isZero();
         assertThat(read(archive())).containsEntry("mine/etc/com.example.cfg", "a=b");
+    }
+
+    @Test
+    void refusesToPublishAPrivateFileOfTheSettings() throws IOException {
+        file("etc/keys/store.key", "secret");
+        FileModes.set(home.resolve("lib"), "rwxr-xr-x");
+        FileModes.set(home.resolve("etc"), "rwxr-xr-x");
+        for (String closed : new String[] {"etc/keys", "etc/keys/store.key"}) {
+            FileModes.set(home.resolve("etc/keys"), "rwxr-xr-x");
+            FileModes.set(home.resolve(closed), "rwxr-x---");
+            assertThat(run("--features=few", "--output=" + archive())).isOne();
+            assertThat(text(errors)).contains(home.resolve(closed) + " is private");
+            assertThat(archive()).doesNotExist();
+        }
+
+        // With a strict umask all files are private, and the mode marks none as a secret.
+        FileModes.set(home.resolve("lib"), "rwx------");
+        assertThat(run("--features=few", "--output=" + archive())).isZero();
     }
 
     @Test
