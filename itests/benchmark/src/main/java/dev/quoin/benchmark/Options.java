@@ -130,7 +130,7 @@ final class Options {
     private static final String HELP = """
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-            Without a group, these four run. With --wide they measure all figures of the manual. They end in less than 20 minutes on two processors:
+            Without a group, these four run. They measure all figures of the manual, in less than 20 minutes on two processors:
               --production      three new members with mutual TLS and the driver on both processors. The driver is etcd's
                                 tools/benchmark where LOAD_TOOL names it; with kube-apiserver where KUBE_APISERVER names one
               --light           three members of each at the same time: memory and CPU time under a few updates a second
