@@ -34,6 +34,7 @@ class ClassCacheIT {
               *launcher.Main*) echo "$*"; cat ;;
               *etcdctl.Etcdctl* | *etcdutl.Etcdutl*) echo "$*" ;;
               *etcd?tl.Training*)
+                echo trained >>"$TRAININGS.tools"
                 for word; do case $word in -XX:AOTCacheOutput=*) echo "user=$ETCDCTL_USER" >"${word#*=}" ;; esac; done ;;
               *ctl.training.Training*)
                 shift $(($# - 3))
@@ -83,14 +84,37 @@ class ClassCacheIT {
                     .noneMatch(line -> line.contains("share-classes"));
             assertThat(finish(member, 0)).doesNotContain("AOTCache", BUNDLE);
         }
-        String script = home.resolve("bin/share-classes").toString();
-        Await.that("the end of the other starts' scripts")
+        awaitEndOf("bin/share-classes");
+        assertThat(trainings()).containsExactly("features=quoin");
+        assertThat(options(Map.of())).contains("-XX:AOTCache=" + home.resolve("shared/classes-25-"), BUNDLE);
+    }
+
+    private void awaitEndOf(String name) {
+        String script = home.resolve(name).toString();
+        Await.that("the end of all runs of " + name)
                 .atMost(PATIENCE)
                 .until(() -> ProcessHandle.allProcesses()
                         .noneMatch(
                                 other -> other.info().commandLine().orElse("").contains(script)));
-        assertThat(trainings()).containsExactly("features=quoin");
-        assertThat(options(Map.of())).contains("-XX:AOTCache=" + home.resolve("shared/classes-25-"), BUNDLE);
+    }
+
+    /** Each training takes hundreds of MiB, and a script may start many commands at once. */
+    @Test
+    void concurrentFirstCommandsOfEtcdctlTrainOnce() throws Exception {
+        Path etcdctl = home.resolve("bin/etcdctl");
+        Files.copy(BUILT.resolve("bin/etcdctl"), etcdctl, StandardCopyOption.REPLACE_EXISTING);
+        Path tools = Files.createDirectory(directory.resolve("tools"));
+        // Another command runs when this one has found neither a cache nor a lock.
+        executable(tools.resolve("mkdir"), """
+                #!/bin/sh
+                PATH=${PATH#*:}
+                [ "$1" != -p ] || "$OTHER"
+                exec mkdir "$@"
+                """);
+        tool("etcdctl", Map.of("PATH", tools + ":" + System.getenv("PATH"), "OTHER", etcdctl.toString()));
+        awaitEndOf("bin/etcdctl");
+        assertThat(directory.resolve("trainings.tools")).hasContent("trained");
+        assertThat(cacheOf("etcdctl")).singleElement().asString().endsWith(".aot");
     }
 
     @Test
