@@ -357,7 +357,7 @@ class CustomDistributionTest {
     @EnabledOnOs(OS.LINUX)
     void tarRefusesTheArchiveThatAFailureLeaves() throws IOException, InterruptedException {
         // A regular file that not even root can read.
-        Files.createSymbolicLink(home.resolve("etc/unreadable"), Path.of("/proc/self/clear_refs"));
+        Files.createSymbolicLink(home.resolve("lib/unreadable"), Path.of("/proc/self/clear_refs"));
 
         assertThat(run("--output=" + archive())).isEqualTo(1);
         Process tar = new ProcessBuilder("tar", "-tzf", archive().toString())
