@@ -39,7 +39,7 @@ final class TestSettings extends PropertySource<Object> {
     private static final Pattern PLACES = Pattern.compile("members|endpoints"
             + "|member(datadirectory|clienturls|peerurls|initialcluster|join|replace)"
             + "|memberflags(datadir|waldir|configfile|members|join.*|discovery.*|initialcluster(state)?|.*urls|logoutputs?"
-            + "|(enable)?logrotation.*)");
+            + "|(enable)?logrotation.*|authauditlog)");
 
     private static final String MEMBER = "members|memberdatadirectory";
 

@@ -9,9 +9,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
-import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -79,7 +77,7 @@ final class TestSources implements Supplier<List<PropertySource<?>>> {
         if (!test.getContextInitializerClasses().isEmpty()) {
             named(OF_INITIALIZERS).ifPresent(own::add);
         }
-        own.addAll(annotated);
+        annotated.stream().filter(source -> !isTheApplicationsFile(source)).forEach(own::add);
         if (annotated.stream().anyMatch(source -> source.containsProperty(INLINE_JSON))) {
             named(INLINE_JSON).ifPresent(own::add);
         }
@@ -92,18 +90,32 @@ final class TestSources implements Supplier<List<PropertySource<?>>> {
     }
 
     private boolean isTestResource(PropertySource<?> source) {
+        return fileOf(source).anyMatch(this::isBesideTheTest);
+    }
+
+    /** Tests often repeat the application's own file in {@code @TestPropertySource}. Spring names such a source after its file. */
+    private boolean isTheApplicationsFile(PropertySource<?> named) {
+        return environment.getPropertySources().stream()
+                .flatMap(TestSources::fileOf)
+                .anyMatch(file -> file.getDescription().equals(named.getName()) && !isBesideTheTest(file));
+    }
+
+    /** The file from which Spring Boot has loaded a source, if it has. */
+    private static Stream<Resource> fileOf(PropertySource<?> source) {
         return source instanceof OriginTrackedMapPropertySource file
-                && Stream.of(file.getPropertyNames()).limit(1).anyMatch(name -> isBesideTheTest(file.getOrigin(name)));
+                        && file.getPropertyNames().length > 0
+                        && file.getOrigin(file.getPropertyNames()[0]) instanceof TextResourceOrigin origin
+                ? Stream.ofNullable(origin.getResource())
+                : Stream.empty();
     }
 
     /**
      * Whether a file is in the source set of the test's class. Maven has one directory for both, and Gradle two of the same name, such
      * as {@code build/classes/java/test} and {@code build/resources/test}.
      */
-    private boolean isBesideTheTest(@Nullable Origin origin) {
-        Resource resource = origin instanceof TextResourceOrigin text ? text.getResource() : null;
+    private boolean isBesideTheTest(Resource resource) {
         CodeSource classes = test.getTestClass().getProtectionDomain().getCodeSource();
-        if (resource == null || classes == null) {
+        if (classes == null) {
             return false;
         }
         Matcher root = ROOT_OF_TESTS.matcher(String.valueOf(classes.getLocation()));

@@ -29,6 +29,7 @@ final class TestSettingsTest {
             "quoin.member.peer-ssl.bundle", "peers",
             "quoin.member.dataDirectory", "/data",
             "quoin.member.flags.wal-dir", "/wal",
+            "quoin.member.flags.auth-audit-log", "/audit.log",
             "quoin.member.flags.listen-metrics-urls", "http://127.0.0.1:2381",
             "quoin.member.flags.max-txn-ops", "7"));
 

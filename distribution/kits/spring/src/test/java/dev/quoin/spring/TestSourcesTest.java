@@ -27,6 +27,7 @@ import org.springframework.test.context.TestPropertySource;
 /** Spring's test framework, in an application that puts its own directory before all that a test sets. No member starts. */
 final class TestSourcesTest {
     private static final String DIRECTORY = "quoin.member.data-directory";
+    private static final String FILE = "file:src/test/resources/application-chosen.properties";
 
     @Configuration(proxyBeanMethods = false)
     static class Application implements EnvironmentAware {
@@ -53,6 +54,13 @@ final class TestSourcesTest {
     @TestPropertySource("/application-${name:chosen}.properties")
     static class NamedFile extends Plain {}
 
+    @TestPropertySource(locations = FILE, properties = "spring.config.additional-location=" + FILE)
+    static class ApplicationsFile extends Plain {}
+
+    @ActiveProfiles("chosen")
+    @TestPropertySource("/application-chosen.properties")
+    static class NamedProfile extends Plain {}
+
     @ActiveProfiles("chosen")
     static class Profile extends Plain {}
 
@@ -78,6 +86,11 @@ final class TestSourcesTest {
         assertThat(directoryOf(Plain.class)).contains("quoin-test-");
     }
 
+    @Test
+    void aFileThatTheApplicationLoadsStaysItsOwnIfTheTestNamesItToo() {
+        assertThat(directoryOf(ApplicationsFile.class)).contains("quoin-test-");
+    }
+
     @ParameterizedTest
     @ValueSource(
             classes = {
@@ -86,6 +99,7 @@ final class TestSourcesTest {
                 Json.class,
                 NamedFile.class,
                 Profile.class,
+                NamedProfile.class,
                 Dynamic.class,
                 Initialized.class
             })
