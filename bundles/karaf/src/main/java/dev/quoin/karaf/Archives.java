@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Quoin's KAR files: those that Karaf has installed, and those in the directories that it watches. */
 final class Archives {
     private static final String SUFFIX = ".kar";
+    private static final String REPOSITORIES = "features.cfg";
 
     /** A file in an archive's directory, which Karaf deletes with the archive. */
     private static final String SEEN = "quoin-seen";
@@ -42,7 +43,7 @@ final class Archives {
         List<Archive> found = new ArrayList<>();
         File[] directories = storage.toFile().listFiles();
         for (File directory : directories == null ? new File[0] : directories) {
-            Path repositories = directory.toPath().resolve("features.cfg");
+            Path repositories = directory.toPath().resolve(REPOSITORIES);
             if (Files.isRegularFile(repositories)) {
                 String name = directory.getName();
                 Release.of(Files.readString(repositories))
@@ -62,12 +63,15 @@ final class Archives {
 
     /** Whether an archive of this release has been installed since {@link #markSeen}. */
     boolean hasNew(Release release) throws IOException {
-        return marks(release).stream().anyMatch(mark -> !Files.exists(mark));
+        // Karaf writes the list anew, and leaves the mark, when it installs an archive over one of the same name.
+        return marks(release).stream()
+                .anyMatch(mark -> mark.toFile().lastModified()
+                        < mark.resolveSibling(REPOSITORIES).toFile().lastModified());
     }
 
     void markSeen(Release release) throws IOException {
         for (Path mark : marks(release)) {
-            Files.write(mark, new byte[0]);
+            Files.writeString(mark, release.version());
         }
     }
 

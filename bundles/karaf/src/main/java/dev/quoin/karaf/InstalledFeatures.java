@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.karaf.features.BundleInfo;
 import org.apache.karaf.features.Dependency;
@@ -22,6 +24,8 @@ import org.apache.karaf.features.Repository;
 
 /** Quoin's part of the state of Karaf's features service, whose methods declare {@link Exception}. */
 final class InstalledFeatures {
+    private static final Pattern REQUIREMENT = Pattern.compile("feature:(quoin(?:-[\\w-]+)?)/\\[(.+),\\2]");
+
     private final FeaturesService service;
     private final List<Repository> repositories;
 
@@ -53,10 +57,37 @@ final class InstalledFeatures {
                 .toList());
     }
 
-    boolean isStarted(Release release, String name) {
-        return features(release)
-                .anyMatch(feature ->
-                        feature.getName().equals(name) && service.getState(feature.getId()) == FeatureState.Started);
+    /** Also true after {@code feature:stop}, which leaves a feature resolved. */
+    boolean wasStarted(Release release, String name) {
+        return features(release).anyMatch(feature -> feature.getName().equals(name) && wasStarted(feature.getId()));
+    }
+
+    private boolean wasStarted(String id) {
+        FeatureState state = service.getState(id);
+        return state == FeatureState.Started || state == FeatureState.Resolved;
+    }
+
+    /** Whether Karaf still requires features of a release whose repository {@link #replace} has removed. */
+    boolean hasAbandoned() {
+        return abandonedRequirements().findAny().isPresent();
+    }
+
+    /** The names of those features, unless they were never started. */
+    Set<String> abandoned() {
+        Set<String> names = new TreeSet<>();
+        abandonedRequirements()
+                .filter(match -> wasStarted(match.group(1) + "/" + match.group(2)))
+                .forEach(match -> names.add(match.group(1)));
+        return names;
+    }
+
+    private Stream<Matcher> abandonedRequirements() {
+        Set<String> root =
+                new HashSet<>(service.listRequirements().getOrDefault(FeaturesService.ROOT_REGION, Set.of()));
+        repositories.stream()
+                .flatMap(repository -> Arrays.stream(repository.getFeatures()))
+                .forEach(feature -> root.remove(requirement(feature)));
+        return root.stream().map(REQUIREMENT::matcher).filter(Matcher::matches);
     }
 
     /**
@@ -77,6 +108,7 @@ final class InstalledFeatures {
         Stream.concat(others.stream(), Stream.of(release))
                 .flatMap(this::features)
                 .forEach(feature -> root.remove(requirement(feature)));
+        abandonedRequirements().forEach(match -> root.remove(match.group()));
         List<Feature> offered = offered(release, kept);
         Set<String> fetched = new HashSet<>();
         for (String name : names) {

@@ -37,6 +37,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     private final FeaturesService features;
     private final ConfigurationAdmin admin;
     private final Path data;
+    private final Release own;
     private final InstalledBundles bundles;
     private final Upgrades upgrades;
     private final DeploymentListener listener = this::deployed;
@@ -48,7 +49,8 @@ public final class UpgradeComponent implements Supplier<List<String>> {
 
         @Override
         public void repositoryEvent(RepositoryEvent event) {
-            if (event.getType() == RepositoryEvent.EventType.RepositoryRemoved) {
+            if (event.getType() == RepositoryEvent.EventType.RepositoryRemoved
+                    && own.owns(event.getRepository().getURI())) {
                 goBack();
             }
         }
@@ -56,6 +58,9 @@ public final class UpgradeComponent implements Supplier<List<String>> {
 
     /** False while Karaf repeats its last event for the new listener. */
     private volatile boolean listening;
+
+    /** Whether no deployment ran when this component started, as at Karaf's own start. */
+    private volatile boolean idle;
 
     /** An object, because the interface is not there without the feature {@code kar}. */
     @Reference(
@@ -71,7 +76,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
         this.features = features;
         this.admin = admin;
         data = Path.of(context.getProperty("karaf.data"));
-        Release own = new Release(
+        own = new Release(
                 Objects.requireNonNull(context.getBundle().getHeaders("").get("Quoin-Release")));
         bundles = new InstalledBundles(context);
         upgrades = new Upgrades(
@@ -88,10 +93,22 @@ public final class UpgradeComponent implements Supplier<List<String>> {
         features.registerListener(listener);
         features.registerListener(repositories);
         listening = true;
+        if (idle && resume(archives)) {
+            return;
+        }
         if (skipped.isEmpty()) {
             reconcile();
         } else if (kars != null) {
             new Thread(() -> install(archives, skipped.get()), "quoin-upgrade").start();
+        }
+    }
+
+    private boolean resume(Archives archives) {
+        try {
+            return upgrades.resume(new InstalledFeatures(features), archives);
+        } catch (Exception e) {
+            LOG.error("cannot finish the change to another release of Quoin; restart Karaf to try again", e);
+            return false;
         }
     }
 
@@ -106,11 +123,10 @@ public final class UpgradeComponent implements Supplier<List<String>> {
 
     private void deployed(DeploymentEvent event) {
         if (!listening) {
+            idle = event == DeploymentEvent.DEPLOYMENT_FINISHED;
             return;
         }
         if (event == DeploymentEvent.DEPLOYMENT_STARTED) {
-            // This is the last event for a bundle that the deployment removes.
-            goBack();
             release();
         } else if (event == DeploymentEvent.BUNDLES_RESOLVED) {
             // Karaf has saved its state. A deployment in which a bundle fails to start sends no later event.
@@ -144,6 +160,8 @@ public final class UpgradeComponent implements Supplier<List<String>> {
 
     @Deactivate
     void deactivate() {
+        // Without an application, this bundle is gone before Karaf removes its repository.
+        goBack();
         features.unregisterListener(listener);
         features.unregisterListener(repositories);
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,10 +73,43 @@ final class Upgrades {
         archives.markSeen(own);
     }
 
-    /** Asks for the recorded features in place of the one that a new archive has installed. Returns whether it has. */
+    /**
+     * Repeats a request that was lost when Karaf stopped. Karaf saves a request's repositories at once, and its features only after
+     * the deployment. Call it only while no deployment runs. Returns whether there was such a request.
+     */
+    synchronized boolean resume(InstalledFeatures features, Archives archives) throws Exception {
+        List<Release> releases = features.releases();
+        if (releases.size() != 1 || !features.hasAbandoned()) {
+            return false;
+        }
+        Release last = releases.get(0);
+        Set<String> names = asked(features, archives, last);
+        names.addAll(features.abandoned());
+        names.remove(UPGRADE);
+        features.replace(List.of(), last, names);
+        LOG.info("finishing the change to Quoin {}, with the features {}", last, names);
+        return true;
+    }
+
+    /** The features of a release that has just arrived, without the one that its archive has installed. */
+    private static Set<String> asked(InstalledFeatures features, Archives archives, Release release)
+            throws IOException {
+        Set<String> names = new TreeSet<>(features.chosen(release));
+        if (holds(archives.installed(), release)) {
+            names.remove(WHOLE);
+        }
+        return names;
+    }
+
+    /** Asks for the recorded features in place of the one that a new archive has installed. Returns whether they are yet to come. */
     private boolean restore(InstalledFeatures features) throws Exception {
         Set<String> unasked = Set.of(WHOLE);
-        Set<String> recorded = choice.read().orElse(unasked);
+        Optional<Set<String>> record = choice.read();
+        if (features.chosen(own).isEmpty() && !record.orElse(Set.of()).isEmpty()) {
+            // Karaf first uninstalls all features of a release that it installs again.
+            return true;
+        }
+        Set<String> recorded = record.orElse(unasked);
         if (!features.chosen(own).equals(unasked) || recorded.equals(unasked)) {
             return false;
         }
@@ -96,7 +130,7 @@ final class Upgrades {
     /** The features to take to another release. {@code kar:install --no-start} installs the whole without the user wanting it. */
     private static Set<String> wanted(InstalledFeatures features, Release release) {
         Set<String> names = new TreeSet<>(features.chosen(release));
-        if (!features.isStarted(release, WHOLE)) {
+        if (!features.wasStarted(release, WHOLE)) {
             names.remove(WHOLE);
         }
         return names;
@@ -112,10 +146,7 @@ final class Upgrades {
         Release previous = arrived ? other : own;
         // Karaf also installs parts of a release that nobody asked for, to satisfy a dependency without a version.
         boolean asked = !features.chosen(last).isEmpty();
-        Set<String> names = new TreeSet<>(features.chosen(last));
-        if (holds(archives.installed(), last)) {
-            names.remove(WHOLE);
-        }
+        Set<String> names = asked(features, archives, last);
         releases.stream().filter(release -> !release.equals(last)).forEach(old -> names.addAll(wanted(features, old)));
         names.remove(UPGRADE);
         // The release that stays records its features anew.
@@ -181,10 +212,17 @@ final class Upgrades {
                 .findFirst();
     }
 
-    /** If Karaf is uninstalling this release's archive, has it install the file of a replaced release next. */
+    /**
+     * Called when this release's repository or bundle goes. If it goes with its archive, has Karaf install another file next: one of
+     * the same release, or else of a replaced one.
+     */
     synchronized void goBack(Archives archives) throws IOException {
         List<Archive> installed = archives.installed();
-        Optional<Path> replaced = otherFile(installed);
+        Optional<Path> replaced = installed.stream()
+                .filter(archive -> archive.release().equals(own))
+                .flatMap(archive -> Stream.ofNullable(archive.file()))
+                .findFirst()
+                .or(() -> otherFile(installed));
         if (lostItsFile(installed) && replaced.isPresent() && archives.isUninstalling()) {
             LOG.info("going back to {}", replaced.get());
             // Karaf installs a watched file again when its time changes.

@@ -7,12 +7,16 @@ import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -241,6 +245,53 @@ final class KarafUpgradeTest {
         deploy(NEW_KAR, "new");
         Await.until("the refusal", () -> karaf.log().contains("upgrade that repository instead"));
         awaitOnly(OLD, List.of("quoin"));
+    }
+
+    @Test
+    void anUpgradeThatACrashHasInterruptedIsFinished() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        installApplication();
+        karaf.shell("feature:install quoin-oidc quoin-deploy");
+
+        deploy(NEW_KAR, "new");
+        Pattern queued = Pattern.compile("(?s)Quoin \\S+ replaces.*Changes to perform");
+        Await.until(
+                "the second of the two deployments",
+                () -> queued.matcher(karaf.log()).find());
+        ProcessHandle.of(karaf.pid()).orElseThrow().destroyForcibly();
+        karaf = karaf.startedAgain();
+        awaitOnly(NEW, MORE);
+    }
+
+    @Test
+    void theMemberOutlastsAnotherProductsArchiveAStopAndASecondFileOfItsRelease() throws Exception {
+        deploy(OLD_KAR, "old");
+        awaitOnly(OLD, List.of("quoin"));
+        installApplication();
+        Path archive = Files.copy(NEW_KAR, karaf.home().resolve("first.kar"));
+        karaf.attempt("feature:install quoin-oidc quoin-deploy; kar:install " + archive.toUri());
+        awaitOnly(NEW, MORE);
+
+        Path other = karaf.home().resolve("till.kar");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(other))) {
+            zip.putNextEntry(new ZipEntry("repository/com/example/till/1/till-1-features.xml"));
+            zip.write("""
+                    <features name="till" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
+                      <feature name="till" version="1"/>
+                    </features>""".getBytes(StandardCharsets.UTF_8));
+        }
+        FileTime untouched = Files.getLastModifiedTime(file("old"));
+        karaf.shell("kar:install " + other.toUri() + "; kar:uninstall till");
+        assertThat(Files.getLastModifiedTime(file("old"))).isEqualTo(untouched);
+
+        deploy(NEW_KAR, "second");
+        Await.until("the second archive", () -> Files.exists(storage.resolve("second/quoin-seen")));
+        awaitOnly(NEW, MORE);
+        karaf.attempt("kar:install " + archive.toUri());
+        awaitOnly(NEW, MORE);
+        karaf.shell("feature:stop quoin; kar:uninstall first");
+        awaitOnly(NEW, MORE);
     }
 
     private void installApplication() throws Exception {
