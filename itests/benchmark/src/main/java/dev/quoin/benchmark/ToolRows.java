@@ -185,6 +185,8 @@ final class ToolRows {
         }
         double seconds = (System.nanoTime() - begun) / 1e9;
         return Figures.of(
-                times, seconds, server.cpuSeconds() + ProcessCpu.ofDriver().childSeconds() - cpuBefore);
+                times,
+                seconds,
+                server.settledCpuSeconds() + ProcessCpu.ofDriver().childSeconds() - cpuBefore);
     }
 }
