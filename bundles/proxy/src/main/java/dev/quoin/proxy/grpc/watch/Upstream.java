@@ -371,11 +371,15 @@ final class Upstream {
         @Override
         public void onClose(Status status, Metadata trailers) {
             fragments.clear();
+            boolean wasCurrent = isCurrent();
+            if (wasCurrent) {
+                // A delivery can end a watch, which must not write to this call any more.
+                stream = null;
+            }
             List.copyOf(byId.values()).forEach(slot -> slot.feed.deliverHeld());
-            if (!isCurrent()) {
+            if (!wasCurrent) {
                 return;
             }
-            stream = null;
             slots.values().forEach(slot -> slot.id = NO_ID);
             slots.keySet().forEach(feed -> feed.joinable = false);
             if (isFinal(status)) {
