@@ -33,7 +33,7 @@ class ClassCacheIT {
             case "$*" in
               *launcher.Main*) echo "$*"; cat ;;
               *etcdctl.Etcdctl* | *etcdutl.Etcdutl*) echo "$*" ;;
-              *etcd?tl.Training*)
+              *etcdctl.Training* | *ToolTraining*)
                 echo trained >>"$TRAININGS.tools"
                 for word; do case $word in -XX:AOTCacheOutput=*) echo "user=$ETCDCTL_USER" >"${word#*=}" ;; esac; done ;;
               *ctl.training.Training*)
