@@ -228,10 +228,10 @@ compiler_options() {
   fi
   # A third of these threads are the quick compiler's.
   default -XX:CICompilerCount=12
-  # A method is optimised after 15,000 calls. With the JVM's own 5,000, the optimising compiler would take much of the processor time of
-  # the first requests. It needs the profiles that the quick compiler's code collects: without them, a warm member is half as fast.
-  default -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000 \
-    -XX:Tier4BackEdgeThreshold=100000 -XX:Tier3DelayOn=0
+  # A method is optimised only after 150,000 calls, or the optimising compiler would take much of the processor time of the first
+  # requests. It needs the profiles that the quick compiler's code collects: without them, it inlines almost nothing.
+  default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
+    -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0
   # Without the native provider, only the optimising compiler uses the processor's instructions for AES-GCM.
   early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
   default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"
