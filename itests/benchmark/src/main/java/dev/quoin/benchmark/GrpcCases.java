@@ -50,8 +50,8 @@ final class GrpcCases {
         String put = "put --key-space-size=100000 --val-size=";
         return List.of(
                 new Case("gRPC: put", BYTES, "bytes", (to, size) -> tool(to, put + size, CLIENTS, 10_000)),
-                new Case("gRPC: put by one client", BYTES, "bytes", (to, size) -> tool(to, put + size, 1, 1_000)),
                 new Case("gRPC: get", BYTES, "bytes", (to, size) -> get(to, 1, size, "", CLIENTS, 12_000)),
+                new Case("gRPC: put by one client", BYTES, "bytes", (to, size) -> tool(to, put + size, 1, 1_000)),
                 new Case(
                         "gRPC: serializable get",
                         BYTES,

@@ -40,7 +40,9 @@ final class ServerRows {
                 pair.warmUp(etcd);
                 pair.warmUp(quoin);
                 ServerRows servers = new ServerRows(rows, pair, etcd, quoin);
+                rows.warmUpInterface(grpc, quoin);
                 rows.compare(grpc, etcd, quoin);
+                rows.warmUpInterface(json, quoin);
                 rows.compare(json, etcd, quoin);
                 servers.proxy(tcpGateway, "ready to proxy client requests", member -> v3Proxy("gateway", member));
                 servers.proxy(
@@ -73,8 +75,7 @@ final class ServerRows {
         Pair pair = newest.withV2();
         try (ServerProcess etcd = ServerProcess.start(pair.etcd(), Options.BOTH_CPUS, false);
                 ServerProcess quoin = ServerProcess.start(pair.quoin(), Options.BOTH_CPUS, false)) {
-            // Since these members are new, what the loads have in common is not compiled yet.
-            rows.warmUp(() -> http(options, "", Kind.V2_SET, 60_000).job().run(quoin, Requests.VALUE_BYTES));
+            rows.warmUpInterface(v2, quoin);
             rows.compare(v2, etcd, quoin);
             new ServerRows(rows, pair, etcd, quoin)
                     .proxy(
@@ -128,16 +129,13 @@ final class ServerRows {
 
     private void proxy(List<Case> cases, String readyLine, Function<ServerProcess, List<String>> arguments)
             throws IOException, InterruptedException {
-        List<Case> wanted = rows.wanted(cases);
-        if (wanted.isEmpty()) {
+        if (rows.wanted(cases).isEmpty()) {
             return;
         }
         try (ServerProcess a = ServerProcess.proxy(pair.etcd(), Options.BOTH_CPUS, arguments.apply(etcd), readyLine);
                 ServerProcess b =
                         ServerProcess.proxy(pair.quoin(), Options.BOTH_CPUS, arguments.apply(quoin), readyLine)) {
-            // A new proxy needs a longer warm-up than a new load does.
-            Case first = wanted.getFirst();
-            rows.warmUp(() -> first.job().run(b, first.row().small()));
+            rows.warmUpInterface(cases, b);
             rows.compare(cases, a, b);
         }
     }

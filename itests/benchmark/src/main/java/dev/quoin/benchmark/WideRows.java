@@ -3,10 +3,12 @@ package dev.quoin.benchmark;
 import dev.quoin.benchmark.WideTable.Row;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Runs the rows of {@code --wide}, which time every feature through every interface that users call. */
 final class WideRows {
     private static final int WARM_UP_RUNS = 3;
+    private static final int FIRST_WARM_UP_SECONDS = 30;
 
     private final Options options;
     private final WideTable table = new WideTable();
@@ -50,6 +52,19 @@ final class WideRows {
 
     List<Case> wanted(List<Case> cases) {
         return cases.stream().filter(each -> options.wants(each.row().name())).toList();
+    }
+
+    /**
+     * Runs the first two cases in turn, uncounted. The JVM compiles what all loads of an interface have in common only after
+     * several hundred thousand requests.
+     */
+    void warmUpInterface(List<Case> cases, ServerProcess quoin) throws IOException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.unscaled(FIRST_WARM_UP_SECONDS, 0));
+        while (!wanted(cases).isEmpty() && System.nanoTime() - end < 0) {
+            for (Case each : cases.subList(0, 2)) {
+                each.job().run(quoin, each.row().small());
+            }
+        }
     }
 
     /** Measures both inputs of each case that is asked for, after Quoin has run the case uncounted. */
