@@ -52,10 +52,10 @@ final class Endpoint implements AutoCloseable {
     private final EventLoops loops;
     private final TransferLimits clientLimits;
     private final List<Channel> clientChannels = new ArrayList<>();
+    private final List<Channel> peerChannels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
     private final List<Path> sockets = new ArrayList<>();
-    private boolean servesPeers;
 
     private Endpoint(EndpointSettings settings, ListenerContext context, TlsListeners tls) {
         this.settings = settings;
@@ -94,16 +94,23 @@ final class Endpoint implements AutoCloseable {
 
     /** Opens the peer listeners, unless they are open. The others are not disturbed. */
     void openPeers() throws EndpointException {
-        if (servesPeers) {
+        if (!peerChannels.isEmpty()) {
             return;
         }
-        servesPeers = true;
         Kind peer =
                 kind("peer", loops.peer(), AccessRules.PEERS, admitted.peer(), TransferLimits.peers(context.budget()));
         for (MemberUrl url : settings.peer()) {
-            listen(url, peer, tls.peer(url, loops), context.peers());
+            peerChannels.add(listen(url, peer, tls.peer(url, loops), context.peers()));
             LOG.atInfo().addKeyValue("address", url.place()).log("serving peer traffic");
         }
+    }
+
+    /** Closes the peer listeners and their connections. The others are not disturbed. */
+    void closePeers() {
+        peerChannels.forEach(channel -> channel.close().awaitUninterruptibly(CALLS_END_MILLIS_MAX));
+        channels.removeAll(peerChannels);
+        peerChannels.clear();
+        admitted.peer().closeGracefully();
     }
 
     private void openOthers() throws EndpointException {

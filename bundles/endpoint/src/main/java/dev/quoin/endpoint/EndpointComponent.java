@@ -13,6 +13,7 @@ import dev.quoin.calls.CallScopes;
 import dev.quoin.common.netty.Gate;
 import io.grpc.BindableService;
 import java.io.Flushable;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -44,6 +45,9 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class EndpointComponent implements PortsOpen, CallCounters, Flushable, RequestBacklog {
+    /** The peer ports stay open this long without a member, whose bundles may just be being replaced. */
+    private static final Duration MEMBER_ABSENCE_MAX = Duration.ofSeconds(10);
+
     private final Gate peers = new Gate();
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
@@ -113,7 +117,9 @@ public final class EndpointComponent implements PortsOpen, CallCounters, Flushab
         endpoint.servePeers();
     }
 
-    void unbindServer(ServiceReference<Providers> server) {}
+    void unbindServer(ServiceReference<Providers> server) {
+        endpoint.servePeersNoMore(MEMBER_ABSENCE_MAX);
+    }
 
     /** A fault for tests: cuts the incoming peer connections while the marker service is registered. */
     @Reference(

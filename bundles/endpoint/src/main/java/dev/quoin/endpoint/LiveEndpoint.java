@@ -13,6 +13,7 @@ import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -47,7 +48,8 @@ final class LiveEndpoint implements AutoCloseable {
     private @Nullable ScheduledThreadPoolExecutor worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
-    private volatile boolean servesPeers;
+    private @Nullable Future<?> closingPeers;
+    private int members;
     private volatile boolean open;
     private volatile boolean failed;
     /** Only the worker thread writes it. */
@@ -114,12 +116,32 @@ final class LiveEndpoint implements AutoCloseable {
         worker.execute(() -> reopen(next));
     }
 
-    /** Opens the peer ports too, which a proxy does not need. They then stay open while the member's bundles are replaced. */
+    /** Opens the peer ports too, which a proxy does not need. A member may come before its predecessor has gone. */
     synchronized void servePeers() {
-        servesPeers = true;
+        members++;
+        if (closingPeers != null) {
+            closingPeers.cancel(false);
+        }
         EndpointSettings current = settings;
         if (worker != null && current != null) {
             worker.execute(() -> openPeers(current));
+        }
+    }
+
+    /** Closes the peer ports after a delay, unless a member is there by then. */
+    synchronized void servePeersNoMore(Duration delay) {
+        if (--members == 0 && worker != null) {
+            closingPeers = worker.schedule(this::closePeers, delay.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private synchronized boolean hasMember() {
+        return members > 0;
+    }
+
+    private void closePeers() {
+        if (endpoint != null) {
+            endpoint.closePeers();
         }
     }
 
@@ -233,7 +255,7 @@ final class LiveEndpoint implements AutoCloseable {
         }
         closeEndpoint();
         try {
-            endpoint = Endpoint.open(next, context, servesPeers);
+            endpoint = Endpoint.open(next, context, hasMember());
             open = true;
             readiness.portsOpened();
         } catch (EndpointException e) {

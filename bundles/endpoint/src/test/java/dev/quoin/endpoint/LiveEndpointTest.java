@@ -10,6 +10,7 @@ import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,6 +125,48 @@ final class LiveEndpointTest {
             waiting.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(new String(waiting.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
                     .endsWith(" 404");
+        }
+    }
+
+    @Test
+    void thePeerPortClosesWithTheLastMemberAndOpensForTheNext() throws Exception {
+        int port = Ports.free();
+        int peerPort = Ports.free();
+        endpoint.servePeers();
+        endpoint.configure(Running.config(Map.of("listen-client-urls", url(port), "listen-peer-urls", url(peerPort))));
+        assertThat(status(peerPort, "/")).isEqualTo(404);
+
+        endpoint.servePeersNoMore(Duration.ZERO);
+        Await.until("the peer port to close", () -> !accepts(peerPort));
+        assertThat(status(port, "/")).isEqualTo(404);
+
+        endpoint.servePeers();
+        assertThat(status(peerPort, "/")).isEqualTo(404);
+    }
+
+    @Test
+    void thePeerPortStaysOpenWhileTheMemberIsReplaced() throws Exception {
+        int port = Ports.free();
+        int peerPort = Ports.free();
+        endpoint.servePeers();
+        endpoint.configure(Running.config(Map.of("listen-client-urls", url(port), "listen-peer-urls", url(peerPort))));
+        assertThat(status(peerPort, "/")).isEqualTo(404);
+
+        Duration delay = Duration.ofMillis(300);
+        endpoint.servePeersNoMore(delay);
+        endpoint.servePeers();
+        endpoint.servePeers();
+        endpoint.servePeersNoMore(Duration.ZERO);
+        // Nothing may happen when the delay has passed.
+        Thread.sleep(2 * delay.toMillis());
+        assertThat(accepts(peerPort)).isTrue();
+    }
+
+    private static boolean accepts(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
         }
     }
 
