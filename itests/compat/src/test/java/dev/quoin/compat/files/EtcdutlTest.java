@@ -83,6 +83,9 @@ class EtcdutlTest {
         assertThat(done("hashkv", data.toString())).startsWith(hash + ", 3, ");
 
         Path wal = Files.move(data.resolve("member/wal"), directory.resolve("wal"));
+        assertThat(Etcdutl.run("hashkv", data.toString()))
+                .matches(refused -> refused.status() == 1 && refused.text().contains("give the member's --wal-dir"));
+        assertThat(done("hashkv", data.toString(), "--wal-dir=" + wal)).startsWith(hash + ", 3, ");
         Path restored = directory.resolve("restored");
         String target = "--data-dir=" + restored;
         assertThat(Etcdutl.run("snapshot", "restore", data.toString(), target, "--skip-hash-check"))

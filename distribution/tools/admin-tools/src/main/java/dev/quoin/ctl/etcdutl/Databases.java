@@ -3,7 +3,6 @@ package dev.quoin.ctl.etcdutl;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
-import dev.quoin.api.wal.WalException;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
@@ -58,36 +57,6 @@ final class Databases {
                         && !path.toString().endsWith(".imported")
                 ? providers.member(parent.resolve("../..").normalize(), null).copyAt(path, null)
                 : OfflineMember.at(path, null);
-    }
-
-    /**
-     * Opens a bbolt file, or a data directory with the writes in its WAL, for a command that only reports. Without a readable WAL it
-     * reports on the store alone, and says so. The result has a database.
-     */
-    static StoredState open(Path path, ProviderOptions providers, Consumer<String> warnings)
-            throws IOException, CommandException {
-        OfflineMember member = readerOf(path, null, providers);
-        if (!Files.isDirectory(path) && !isQuoin(member)) {
-            return openWithoutLog(path, member);
-        }
-        String problem = "there is no WAL in " + member.walDirectory();
-        if (!member.walSegments().isEmpty()) {
-            try {
-                return new LatestData(member, Databases::temporaryDirectory, warnings).open();
-            } catch (WalException e) {
-                problem = String.valueOf(e.getMessage());
-            }
-        }
-        StoredState state = openWithoutLog(path, member);
-        warnings.accept("Warning: the result may lack the member's last writes, because " + problem);
-        return state;
-    }
-
-    /** The JVM does not read {@code TMPDIR} by itself. */
-    private static Path temporaryDirectory() throws IOException {
-        String parent = System.getenv().getOrDefault("TMPDIR", "");
-        return Files.createTempDirectory(
-                Path.of(parent.isEmpty() ? System.getProperty("java.io.tmpdir") : parent), "quoin-replay-");
     }
 
     /** Opens a bbolt file, or the store of a data directory, through its {@link #readerOf reader}. The result has a database. */

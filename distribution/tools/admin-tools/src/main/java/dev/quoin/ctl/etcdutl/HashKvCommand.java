@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.ProviderOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -28,12 +27,12 @@ final class HashKvCommand extends OfflineCommand {
     private long requested;
 
     @Mixin
-    private ProviderOptions providers = new ProviderOptions();
+    private ReportOptions options = new ReportOptions();
 
     @Override
     void run() throws IOException, CommandException {
         Report report = report();
-        try (StoredState state = Databases.open(file, providers, err()::println)) {
+        try (StoredState state = options.open(file, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
             progress().delay();
             progress().step("Reading the database", 0);

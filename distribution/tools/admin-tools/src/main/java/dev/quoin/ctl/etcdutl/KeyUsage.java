@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,12 +43,12 @@ public final class KeyUsage {
      * @param depth how many path segments after {@code prefix} make a row
      */
     public static List<Row> of(
-            Path source, ProviderOptions providers, String prefix, int depth, Consumer<String> warnings)
+            Path source, ReportOptions options, String prefix, int depth, Consumer<String> warnings)
             throws IOException, CommandException {
         ByteString wanted = ByteString.copyFromUtf8(prefix);
         Map<ByteString, Integer> liveBytes = new HashMap<>();
         Map<String, Row> rows = new HashMap<>();
-        try (StoredState state = Databases.open(source, providers, warnings);
+        try (StoredState state = options.open(source, warnings);
                 BackendSnapshot.Cursor cursor =
                         Objects.requireNonNull(state.database()).scan(Bucket.KEY, new byte[0], null)) {
             while (cursor.next()) {

@@ -8,7 +8,6 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.ImageFile;
-import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.gocompat.text.ByteSize;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ final class StatusCommand extends OfflineCommand {
     private List<Path> files = new ArrayList<>();
 
     @Mixin
-    private ProviderOptions providers = new ProviderOptions();
+    private ReportOptions options = new ReportOptions();
 
     private final CRC32C hash = new CRC32C();
     private final Set<ByteString> liveKeys = new HashSet<>();
@@ -42,7 +41,7 @@ final class StatusCommand extends OfflineCommand {
         Report report = report();
         // From 3.6 on the total counts live keys; before, the pairs of all buckets.
         boolean recent = level() >= 6;
-        try (StoredState state = Databases.open(file, providers, err()::println)) {
+        try (StoredState state = options.open(file, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
             ImageFile image = new ImageFile(database);
             progress().delay();

@@ -11,7 +11,7 @@ import dev.quoin.ctl.etcdutl.KeyUsage;
 import dev.quoin.ctl.etcdutl.KeyUsage.Row;
 import dev.quoin.ctl.etcdutl.Progress;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.ctl.offline.ProviderOptions;
+import dev.quoin.ctl.etcdutl.ReportOptions;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
@@ -77,7 +77,7 @@ final class UsageCommand implements Callable<Integer> {
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private ProviderOptions providers = new ProviderOptions();
+    private ReportOptions options = new ReportOptions();
 
     @Override
     public Integer call() throws IOException, CommandException {
@@ -116,20 +116,20 @@ final class UsageCommand implements Callable<Integer> {
     private List<Row> read() throws IOException, CommandException {
         Consumer<String> warnings = spec.commandLine().getErr()::println;
         if (file != null) {
-            return KeyUsage.of(file, providers, prefix, depth, warnings);
+            return KeyUsage.of(file, options, prefix, depth, warnings);
         }
         if (!cluster.hasEndpoints() && !quoin.dataDirectory().isEmpty()) {
             Path data = Path.of(quoin.dataDirectory());
             if (OfflineMember.at(data, null).running()) {
                 throw new CommandException("the member in " + data + " is running: pass its client URL as --endpoints");
             }
-            return KeyUsage.of(data, providers, prefix, depth, warnings);
+            return KeyUsage.of(data, options, prefix, depth, warnings);
         }
         Path snapshot = Files.createTempFile("quoin-usage-", ".db");
         snapshot.toFile().deleteOnExit();
         try {
             download(snapshot);
-            return KeyUsage.of(snapshot, providers, prefix, depth, warnings);
+            return KeyUsage.of(snapshot, options, prefix, depth, warnings);
         } finally {
             Files.deleteIfExists(snapshot);
         }
