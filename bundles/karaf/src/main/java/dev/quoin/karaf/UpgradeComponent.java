@@ -2,7 +2,6 @@ package dev.quoin.karaf;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,8 +15,6 @@ import org.apache.karaf.features.RepositoryEvent;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.AnyService;
 import org.osgi.service.component.annotations.Activate;
@@ -35,7 +32,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeComponent.class);
 
     private final FeaturesService features;
-    private final ConfigurationAdmin admin;
+    private final Configurations configurations;
     private final Path data;
     private final Release own;
     private final InstalledBundles bundles;
@@ -74,7 +71,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     public UpgradeComponent(
             BundleContext context, @Reference FeaturesService features, @Reference ConfigurationAdmin admin) {
         this.features = features;
-        this.admin = admin;
+        configurations = new Configurations(admin);
         data = Path.of(context.getProperty("karaf.data"));
         own = new Release(
                 Objects.requireNonNull(context.getBundle().getHeaders("").get("Quoin-Release")));
@@ -83,6 +80,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
                 own,
                 context.getDataFile("settled-" + own).toPath(),
                 new Choice(data.resolve("quoin-features")),
+                configurations,
                 bundles);
     }
 
@@ -176,25 +174,9 @@ public final class UpgradeComponent implements Supplier<List<String>> {
     }
 
     private Archives archives() throws IOException {
-        Path storage = directories("(service.pid=org.apache.karaf.kar)", "karStorage").stream()
+        Path storage = configurations.directories("(service.pid=org.apache.karaf.kar)", "karStorage").stream()
                 .findFirst()
                 .orElse(data.resolve("kar"));
-        return new Archives(storage, directories("", "felix.fileinstall.dir"), kars);
-    }
-
-    /** The values of a key in the configurations that match a filter, as Karaf sees them once variables are replaced. */
-    private List<Path> directories(String filter, String key) throws IOException {
-        Configuration[] found;
-        try {
-            found = admin.listConfigurations("(&" + filter + "(" + key + "=*))");
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
-        List<Path> directories = new ArrayList<>();
-        for (Configuration configuration : found == null ? new Configuration[0] : found) {
-            directories.add(Path.of(
-                    String.valueOf(configuration.getProcessedProperties(null).get(key))));
-        }
-        return directories;
+        return new Archives(storage, configurations.directories("", "felix.fileinstall.dir"), kars);
     }
 }

@@ -29,14 +29,16 @@ final class Upgrades {
     private final Release own;
     private final Path settled;
     private final Choice choice;
+    private final Configurations configurations;
     private final InstalledBundles bundles;
     private String unfinished = "";
 
     /** @param settled exists once this release has been the only one, and lists the names of the archives that had a file then */
-    Upgrades(Release own, Path settled, Choice choice, InstalledBundles bundles) {
+    Upgrades(Release own, Path settled, Choice choice, Configurations configurations, InstalledBundles bundles) {
         this.own = own;
         this.settled = settled;
         this.choice = choice;
+        this.configurations = configurations;
         this.bundles = bundles;
     }
 
@@ -52,8 +54,9 @@ final class Upgrades {
             return;
         }
         if (bundles.areOfSeveralReleases()) {
-            // The bundle of another release has asked for the change to this one.
+            // The bundle of another release has asked for the change to this one, with the chosen features.
             bundles.hold();
+            archives.markSeen(own);
             return;
         }
         if (archives.isUninstalling()) {
@@ -101,7 +104,10 @@ final class Upgrades {
         return names;
     }
 
-    /** Asks for the recorded features in place of the one that a new archive has installed. Returns whether they are yet to come. */
+    /**
+     * Asks for the recorded features in place of the one that a new archive has installed. Without a record, as after
+     * {@code karaf clean}, it adds the features that have a configuration. Returns whether they are yet to come.
+     */
     private boolean restore(InstalledFeatures features) throws Exception {
         Set<String> unasked = Set.of(WHOLE);
         Optional<Set<String>> record = choice.read();
@@ -109,20 +115,19 @@ final class Upgrades {
             // Karaf first uninstalls all features of a release that it installs again.
             return true;
         }
-        Set<String> recorded = record.orElse(unasked);
-        if (!features.chosen(own).equals(unasked) || recorded.equals(unasked)) {
+        Set<String> configured = new TreeSet<>(unasked);
+        configured.addAll(configurations.features());
+        Set<String> names = record.orElse(configured);
+        if (!features.chosen(own).equals(unasked) || names.equals(unasked)) {
             return false;
         }
         try {
-            features.replace(List.of(), own, recorded);
+            features.replace(List.of(), own, names);
         } catch (IOException refusal) {
-            LOG.error(
-                    "cannot install the features that the previous archive had, {}: {}",
-                    recorded,
-                    refusal.getMessage());
+            LOG.error("cannot install the chosen features, {}: {}", names, refusal.getMessage());
             return false;
         }
-        LOG.info("installing the features that the previous archive had: {}", recorded);
+        LOG.info("installing the chosen features: {}", names);
         bundles.hold();
         return true;
     }
@@ -165,6 +170,7 @@ final class Upgrades {
         others.remove(release);
         features.replace(others, release, names);
         bundles.hold();
+        archives.markSeen(release);
         LOG.info("Quoin {} replaces {}, with the features {}", release, others, names);
         unfinished = "Quoin " + release + " has not replaced " + others + " yet; to finish: feature:install --upgrade "
                 + names.stream().map(name -> name + "/" + release).collect(Collectors.joining(" "));

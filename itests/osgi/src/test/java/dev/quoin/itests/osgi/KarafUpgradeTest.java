@@ -1,15 +1,20 @@
 package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +44,7 @@ final class KarafUpgradeTest {
     private static final String TRIM = "feature:install " + String.join(" ", FEWER) + "; feature:uninstall quoin";
 
     private final int port = Ports.free();
+    private final int peerPort = Ports.free();
     private KarafContainer karaf;
     private Path storage;
     private boolean application;
@@ -54,7 +60,7 @@ final class KarafUpgradeTest {
                         "listen-client-urls",
                         "http://127.0.0.1:" + port,
                         "listen-peer-urls",
-                        "http://127.0.0.1:" + Ports.free()));
+                        "http://127.0.0.1:" + peerPort));
     }
 
     @AfterEach
@@ -86,6 +92,28 @@ final class KarafUpgradeTest {
         Files.delete(file("new"));
         awaitOnly(OLD, MORE);
         assertThat(archives()).containsExactly("old");
+    }
+
+    /** The last release records no choice in this order. */
+    @Test
+    void theConfiguredFeaturesStayWhenTheArchiveIsOverwritten() throws Exception {
+        karaf.configure(
+                "dev.quoin.member",
+                Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
+        deploy(OLD_KAR, "quoin");
+        awaitOnly(OLD, List.of("quoin"));
+        installApplication();
+        karaf.shell("feature:install quoin-oidc");
+
+        deploy(NEW_KAR, "quoin");
+        awaitOnly(NEW, List.of("quoin", "quoin-oidc"));
+
+        // A recorded choice counts for more than a configuration that was left behind.
+        karaf.shell("feature:uninstall quoin-oidc");
+        remove("quoin");
+        deploy(NEW_KAR, "next");
+        Await.until("the next archive", () -> Files.exists(storage.resolve("next/quoin-seen")));
+        awaitOnly(NEW, List.of("quoin"));
     }
 
     @Test
@@ -171,6 +199,20 @@ final class KarafUpgradeTest {
         deploy(NEW_KAR, "new");
         awaitBundles(NEW, singleton);
         assertThat(karaf.home().resolve("quoin-data")).doesNotExist();
+    }
+
+    @Test
+    void thePeerPortClosesWhenOnlyAProxyRemains() throws Exception {
+        deploy(NEW_KAR, "new");
+        awaitOnly(NEW, List.of("quoin"));
+        new Socket(InetAddress.getLoopbackAddress(), peerPort).close();
+
+        karaf.shell("feature:install quoin-proxy; feature:uninstall quoin");
+        awaitBundles(NEW, List.of("quoin-proxy"));
+        Await.that("the peer port to close")
+                .untilAsserted(() -> assertThatThrownBy(
+                                () -> new Socket(InetAddress.getLoopbackAddress(), peerPort).close())
+                        .isInstanceOf(ConnectException.class));
     }
 
     @Test
@@ -314,7 +356,7 @@ final class KarafUpgradeTest {
     }
 
     private void deploy(Path archive, String name) throws IOException {
-        Files.move(Files.copy(archive, karaf.home().resolve("whole")), file(name));
+        Files.move(Files.copy(archive, karaf.home().resolve("whole")), file(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void remove(String name) throws IOException {
