@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quoin</groupId>
     <artifactId>quoin</artifactId>
-    <version>2.0.0-SNAPSHOT</version>
+    <version>2.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>proxy</artifactId>

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>quoin-junit</artifactId>
-      <version>2.0.0-SNAPSHOT</version>
+      <version>2.0.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
