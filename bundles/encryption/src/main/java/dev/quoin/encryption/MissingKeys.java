@@ -17,8 +17,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Refuses a directory with encrypted files while {@link Encryption} is off, so that nobody takes those files for damaged. */
-@Component
+/**
+ * Refuses a directory with encrypted files while {@link Encryption} is off, so that nobody takes those files for damaged. It is
+ * immediate because the member asks its inspectors every few seconds, and checks all components after each activation.
+ */
+@Component(immediate = true)
 public final class MissingKeys implements DirectoryInspector {
 
     private final BundleContext context;
