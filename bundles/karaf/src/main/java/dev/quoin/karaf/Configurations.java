@@ -34,8 +34,8 @@ record Configurations(ConfigurationAdmin admin) {
     /** The values of a key in the configurations that match a filter, as Karaf sees them once variables are replaced. */
     List<Path> directories(String filter, String key) throws IOException {
         return matching("(&" + filter + "(" + key + "=*))").stream()
-                .map(found ->
-                        Path.of(String.valueOf(found.getProcessedProperties(null).get(key))))
+                .map(found -> Path.of(
+                        String.valueOf(found.getProcessedProperties(null).get(key))))
                 .toList();
     }
 

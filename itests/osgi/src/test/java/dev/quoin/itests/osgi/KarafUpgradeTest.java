@@ -98,8 +98,7 @@ final class KarafUpgradeTest {
     @Test
     void theConfiguredFeaturesStayWhenTheArchiveIsOverwritten() throws Exception {
         karaf.configure(
-                "dev.quoin.member",
-                Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
+                "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
         deploy(OLD_KAR, "quoin");
         awaitOnly(OLD, List.of("quoin"));
         installApplication();

@@ -42,8 +42,7 @@ public final class KeyUsage {
      *
      * @param depth how many path segments after {@code prefix} make a row
      */
-    public static List<Row> of(
-            Path source, ReportOptions options, String prefix, int depth, Consumer<String> warnings)
+    public static List<Row> of(Path source, ReportOptions options, String prefix, int depth, Consumer<String> warnings)
             throws IOException, CommandException {
         ByteString wanted = ByteString.copyFromUtf8(prefix);
         Map<ByteString, Integer> liveBytes = new HashMap<>();
