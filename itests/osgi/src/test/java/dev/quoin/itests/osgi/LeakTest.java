@@ -2,14 +2,19 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 
 /** What is stopped or replaced leaves no thread and no class behind. */
 @Tag("long")
@@ -42,6 +47,25 @@ final class LeakTest {
             assertThat(client.range("key/")).isEqualTo(written);
             assertThat(framework.failures()).isEmpty();
             replaced.awaitCollected();
+        }
+    }
+
+    /** Each change makes the member check all components. SCR announces its count every five seconds. */
+    @Test
+    void anIdleMemberActivatesNoComponent() throws Exception {
+        int port = Ports.free();
+        try (QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
+                Client client = new Client(port)) {
+            client.putWhenServed("key", "value");
+            ServiceReference<?> runtime = framework.context()
+                    .getAllServiceReferences("org.osgi.service.component.runtime.ServiceComponentRuntime", null)[0];
+            AtomicLong last = new AtomicLong(-1);
+            Await.that("the components to stay as they are")
+                    .during(Duration.ofSeconds(12))
+                    .until(() -> {
+                        long count = (Long) runtime.getProperty(Constants.SERVICE_CHANGECOUNT);
+                        return last.getAndSet(count) == count;
+                    });
         }
     }
 
