@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.ctl.offline.ProviderOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ class StoredStateTest {
         assertThatThrownBy(() -> StoredState.ofCheckpoint(member.images(), checkpoint))
                 .hasMessageContaining("does not match the SHA-256")
                 .hasMessageContaining("Start the member once");
-        assertThatThrownBy(() -> Databases.open(checkpoint, new ProviderOptions(), warning -> {}))
+        assertThatThrownBy(() -> new ReportOptions().open(checkpoint, warning -> {}))
                 .hasMessageContaining("does not match the SHA-256");
     }
 

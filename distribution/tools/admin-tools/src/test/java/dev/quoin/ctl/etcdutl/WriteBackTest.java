@@ -18,7 +18,6 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.ctl.offline.ProviderOptions;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.FaultyDisk;
@@ -93,7 +92,7 @@ class WriteBackTest {
         for (ThrowingCallable command : List.<ThrowingCallable>of(
                 () -> run(member, disk),
                 () -> DefragCommand.defragment(offline, Progress.hidden(), note -> {}),
-                () -> Databases.open(database, new ProviderOptions(), warning -> {}),
+                () -> new ReportOptions().open(database, warning -> {}),
                 () -> StoppedMember.open(offline))) {
             assertThatThrownBy(command).hasMessageContaining("has not been imported yet");
         }
