@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <tomcat.version>11.0.29</tomcat.version>
+    <tomcat.version>11.0.24</tomcat.version>
   </properties>
 
   <dependencies>
