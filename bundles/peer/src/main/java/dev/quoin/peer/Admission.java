@@ -5,6 +5,7 @@ import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.peer.http.RequestHead;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +20,11 @@ final class Admission {
     /** The version assumed if the header is missing. */
     private static final String OLDEST = "2.0.0";
 
+    /** A refused peer tries again many times a second. */
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final LocalPeer local;
+    private long warnedAt = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     Admission(LocalPeer local) {
         this.local = local;
@@ -63,8 +68,16 @@ final class Admission {
         }
     }
 
+    synchronized boolean isWarningDue(long now) {
+        boolean due = now - warnedAt >= WARNING_INTERVAL_NANOS;
+        if (due) {
+            warnedAt = now;
+        }
+        return due;
+    }
+
     private org.slf4j.spi.LoggingEventBuilder warn(HttpRequest request, String error) {
-        return LOG.atWarn()
+        return (isWarningDue(System.nanoTime()) ? LOG.atWarn() : LOG.atDebug())
                 .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
                 .addKeyValue("local-member-cluster-id", Long.toHexString(local.clusterId()))
                 .addKeyValue("local-member-server-version", local.serverVersion())
