@@ -99,6 +99,8 @@ final class KarafUpgradeTest {
     void theConfiguredFeaturesStayWhenTheArchiveIsOverwritten() throws Exception {
         karaf.configure(
                 "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
+        // Karaf takes an overwritten file for a deleted one if it has first installed it during its very first start.
+        karaf.shell("kar:list");
         deploy(OLD_KAR, "quoin");
         awaitOnly(OLD, List.of("quoin"));
         installApplication();
