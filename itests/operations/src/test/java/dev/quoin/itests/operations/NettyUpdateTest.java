@@ -18,6 +18,8 @@ final class NettyUpdateTest {
 
     /** From the one that no other needs to the one that all need. */
     private static final List<String> BUNDLES = List.of(
+            "handler-proxy",
+            "codec-socks",
             "codec-http2",
             "codec-http",
             "codec-compression",

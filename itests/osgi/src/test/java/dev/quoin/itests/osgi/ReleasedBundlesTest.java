@@ -76,7 +76,7 @@ final class ReleasedBundlesTest {
                             "http://127.0.0.1:" + port,
                             "listen-peer-urls",
                             "http://127.0.0.1:" + Ports.free()));
-            first.configure("com.example.redis", Map.of("port", Integer.toString(redisPort)));
+            first.write("com.example.redis", Map.of("port", Integer.toString(redisPort)));
             first.deploy(Path.of(System.getProperty("quoin.kar")));
             tryAll(
                     directory,
