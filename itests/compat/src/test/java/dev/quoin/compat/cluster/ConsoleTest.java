@@ -244,6 +244,8 @@ class ConsoleTest {
         data.put("/compacted", "1");
         data.put("/compacted", "2");
         visit("root", "Space");
+        // The buttons move down when these figures arrive, and a click at that moment misses.
+        browser.awaitText("#database", "in total");
         browser.click("Compact");
         browser.click("Compact history");
         browser.awaitText("main", "Compacted to revision");
