@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quoin.env.LocalDisk;
+import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Etcdutl;
@@ -86,6 +87,9 @@ class EtcdutlTest {
         assertThat(Etcdutl.run("hashkv", data.toString()))
                 .matches(refused -> refused.status() == 1 && refused.text().contains("give the member's --wal-dir"));
         assertThat(done("hashkv", data.toString(), "--wal-dir=" + wal)).startsWith(hash + ", 3, ");
+        assertThat(Program.output(
+                        Distribution.program("etcdctl"), "snapshot", "status", data, "--wal-dir=" + wal, "-w", "json"))
+                .contains("\"revision\":3,");
         Path restored = directory.resolve("restored");
         String target = "--data-dir=" + restored;
         assertThat(Etcdutl.run("snapshot", "restore", data.toString(), target, "--skip-hash-check"))

@@ -61,7 +61,8 @@ final class SnapshotCommands {
                                 session.terminal,
                                 List.of("snapshot", "status", "--write-out=" + session.arguments.text("write-out")),
                                 session.arguments,
-                                List.of())),
+                                List.of(walDir)),
+                        List.of(walDir)),
                 new Command<>(
                         "snapshot restore",
                         "FILE",
