@@ -111,7 +111,7 @@ class ClassCacheIT {
                 [ "$1" != -p ] || "$OTHER"
                 exec mkdir "$@"
                 """);
-        tool("etcdctl", Map.of("PATH", tools + ":" + System.getenv("PATH"), "OTHER", etcdctl.toString()));
+        tool("etcdctl", Map.of("PATH", tools + ":" + System.getenv("PATH"), "OTHER", etcdctl.toString(), "QUOIN_SHARE_CLASSES", "auto"));
         awaitEndOf("bin/etcdctl");
         assertThat(directory.resolve("trainings.tools")).hasContent("trained");
         assertThat(cacheOf("etcdctl")).singleElement().asString().endsWith(".aot");
@@ -175,6 +175,8 @@ class ClassCacheIT {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         assertThat(tool("etcdutl", Map.of())).doesNotContain("AOTCache");
         assertThat(tool("etcdctl", Map.of())).doesNotContain("AOTCache");
+        assertThat(cacheOf("etcdctl")).as("without the value auto").containsExactly(old);
+        assertThat(tool("etcdctl", Map.of("QUOIN_SHARE_CLASSES", "auto"))).doesNotContain("AOTCache");
         Await.that("the cache that etcdctl makes in the background")
                 .atMost(PATIENCE)
                 .until(() -> cacheOf("etcdctl").size() == 1 && !Files.exists(old));
