@@ -111,7 +111,15 @@ class ClassCacheIT {
                 [ "$1" != -p ] || "$OTHER"
                 exec mkdir "$@"
                 """);
-        tool("etcdctl", Map.of("PATH", tools + ":" + System.getenv("PATH"), "OTHER", etcdctl.toString(), "QUOIN_SHARE_CLASSES", "auto"));
+        tool(
+                "etcdctl",
+                Map.of(
+                        "PATH",
+                        tools + ":" + System.getenv("PATH"),
+                        "OTHER",
+                        etcdctl.toString(),
+                        "QUOIN_SHARE_CLASSES",
+                        "auto"));
         awaitEndOf("bin/etcdctl");
         assertThat(directory.resolve("trainings.tools")).hasContent("trained");
         assertThat(cacheOf("etcdctl")).singleElement().asString().endsWith(".aot");
