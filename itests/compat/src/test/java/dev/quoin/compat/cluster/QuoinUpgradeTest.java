@@ -55,8 +55,8 @@ final class QuoinUpgradeTest {
 
     @Test
     void threeMembersRollFromTheLastReleaseAndBackUnderWrites() throws Exception {
-        long lease = startCluster();
-        UpgradeLoad load = new UpgradeLoad(cluster.members(), lease);
+        startCluster();
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease());
         try (load) {
             load.awaitMore();
             for (Path home : List.of(Distribution.HOME, earlier)) {
@@ -81,10 +81,10 @@ final class QuoinUpgradeTest {
     @Tag("long")
     void theListChangesInAMixedClusterOnTheWayFromTheLastReleaseAndBack() throws Exception {
         listed = true;
-        long lease = startCluster();
+        startCluster();
         List<Server> founders = List.copyOf(cluster.members());
         Set<String> voters = voters();
-        UpgradeLoad load = new UpgradeLoad(founders, lease);
+        UpgradeLoad load = new UpgradeLoad(founders, grantLease());
         try (load) {
             load.awaitMore();
             for (Path home : List.of(Distribution.HOME, earlier)) {
@@ -163,12 +163,12 @@ final class QuoinUpgradeTest {
 
     private void rollForwardBackAndForward() throws Exception {
         String announced = Pattern.quote(LastRelease.VERSION);
-        long lease = startCluster();
+        startCluster();
         Server first = cluster.member(0);
         earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
         earlierQuoin(first, "bundle", "uninstall", "profiling");
 
-        UpgradeLoad load = new UpgradeLoad(cluster.members(), lease);
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease());
         try (load) {
             load.awaitMore();
             String earlyKey = load.acknowledged().iterator().next();
@@ -240,8 +240,8 @@ final class QuoinUpgradeTest {
                 .doesNotContainPattern(UPDATED_V3);
     }
 
-    /** One member on each of the engines, with authentication on. Returns a lease. */
-    private long startCluster() throws IOException {
+    /** One member on each of the engines, with authentication on. */
+    private void startCluster() throws IOException {
         List<Server.Kind> kinds = List.of(QUOIN, QUOIN, QUOIN);
         Consumer<Server> setUp = member -> member.program(earlier.resolve("bin/etcd"))
                 // The earlier release has no class cache, and would make one in the background.
@@ -267,8 +267,11 @@ final class QuoinUpgradeTest {
         if (deployment != null) {
             deployment.apply(earlier, cluster, 1);
         }
-        // Shorter than the test, so that it lasts only while it is renewed.
-        String granted = first.print(ROOT, "lease", "grant", "60");
+    }
+
+    /** The lease is shorter than the test, so it lasts only while the load renews it. */
+    private long grantLease() throws IOException {
+        String granted = cluster.member(0).print(ROOT, "lease", "grant", "60");
         return Long.parseLong(granted.split(" ", -1)[1], 16);
     }
 
