@@ -182,7 +182,7 @@
                 <artifactItem>
                   <groupId>biz.aQute.bnd</groupId>
                   <artifactId>biz.aQute.bnd</artifactId>
-                  <version>7.1.0</version>
+                  <version>7.4.0</version>
                 </artifactItem>
                 <!-- That of the health checks, beside our own. -->
                 <artifactItem>
