@@ -371,7 +371,8 @@
                 <artifactItem>
                   <groupId>org.apache.felix</groupId>
                   <artifactId>org.apache.felix.fileinstall</artifactId>
-                  <version>3.7.6</version>
+                  <!-- 3.7.6 fails on a file whose only value is a filter in parentheses. -->
+                  <version>3.7.4</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.osgi</groupId>
