@@ -58,6 +58,15 @@ final class RenewalStreamsTest {
     }
 
     @Test
+    void theLeasesThatTheClientKeepsAliveShareStreamsToo() {
+        LongStream.range(0, 5_000).forEach(id -> client.keepAlive(id, response -> {}));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        streams.stream().mapToInt(stream -> stream.ids.size()).sum() >= 5_000);
+        assertThat(streams).hasSizeLessThan(2_000);
+    }
+
+    @Test
     void aStreamIsHalfClosedOnlyAfterItsAnswerBecauseEtcdsProxyWouldDropThat() {
         renew(1);
         Stream stream = streams.remove();

@@ -135,7 +135,7 @@ public final class Tokens {
                 .setName(requireNonNull(settings.user))
                 .setPassword(settings.password)
                 .build();
-        CallOptions options = Calls.withTimeout(settings.requestTimeout).withExecutor(transport::runOnTimer);
+        CallOptions options = Calls.withTimeout(settings.requestTimeout).withExecutor(transport.onTimer);
         Calls.onDone(Calls.unary(channel, AuthGrpc.getAuthenticateMethod(), request, options), (response, failure) -> {
             if (failure == null) {
                 expiry = TokenExpiry.of(response.getToken())

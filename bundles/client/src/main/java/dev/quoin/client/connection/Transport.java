@@ -45,6 +45,9 @@ public final class Transport implements AutoCloseable {
     /** The event loop. After {@link #close} it runs its tasks, still one at a time, on the threads that submit them. */
     public final Executor loop = new SerialExecutor(loopThread);
 
+    /** Runs tasks on the timer. It is one object, because renewals share a stream only if their executors are equal. */
+    public final Executor onTimer = this::runOnTimer;
+
     private final Executor dispatcher;
     private volatile @Nullable Dialer dialer;
 
@@ -129,7 +132,7 @@ public final class Transport implements AutoCloseable {
     }
 
     /** Runs a task that does not block on the timer; after {@link #close}, on the calling thread. */
-    public void runOnTimer(Runnable task) {
+    private void runOnTimer(Runnable task) {
         try {
             timer.execute(task);
         } catch (RejectedExecutionException e) {

@@ -180,7 +180,7 @@ public final class RenewedLease {
         }
         long sent = System.nanoTime();
         // A further copy does not cancel this one: its answer counts for as long as the lease could live.
-        Calls.onDone(renewals.renew(id, ttl, earlier, transport::runOnTimer), (response, failure) -> {
+        Calls.onDone(renewals.renew(id, ttl, earlier, transport.onTimer), (response, failure) -> {
             if (done.isDone()) {
                 return;
             }
