@@ -174,6 +174,8 @@
                 <descriptor>mvn:org.ops4j.pax.exam/pax-exam-features/${pax.exam.version}/xml</descriptor>
               </descriptors>
               <features>scr,exam</features>
+              <!-- Karaf's descriptor names that of Pax Web, which these features do not need. -->
+              <resolveDefinedRepositoriesRecursively>false</resolveDefinedRepositoriesRecursively>
               <repository>${project.build.directory}/carried/karaf</repository>
             </configuration>
           </execution>

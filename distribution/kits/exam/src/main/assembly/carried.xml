@@ -42,7 +42,6 @@
       <outputDirectory>/</outputDirectory>
       <excludes>
         <exclude>karaf/org/apache/karaf/features/**</exclude>
-        <exclude>karaf/org/ops4j/pax/web/**</exclude>
       </excludes>
     </fileSet>
   </fileSets>
