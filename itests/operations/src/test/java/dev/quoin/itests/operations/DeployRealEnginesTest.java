@@ -121,8 +121,10 @@ final class DeployRealEnginesTest {
         }
         List<String> jars = new ArrayList<>(List.of(jar.toString()));
         if (engine.equals("sqlite")) {
+            String library = Files.readString(project.resolve("sqlite/pom.xml"))
+                    .replaceFirst("(?s).*sqlite-jdbc</artifactId>\\s*<version>([^<]+).*", "$1");
             jars.add(REPOSITORY
-                    .resolve("org/xerial/sqlite-jdbc/3.50.3.0/sqlite-jdbc-3.50.3.0.jar")
+                    .resolve("org/xerial/sqlite-jdbc/" + library + "/sqlite-jdbc-" + library + ".jar")
                     .toString());
         }
         return jars;

@@ -128,11 +128,12 @@ final class DeployTest {
     }
 
     @Test
-    void saysWhatADeployedComponentWaitsFor() throws IOException {
+    void rollsBackAFilterThatWaitsForItsConfiguration() throws IOException {
         try (Server member = alone("data").startReady()) {
-            String waiting = "waiting for the configuration com.example.rule";
-            assertThat(deployer.succeeds("apply", deployer.text("bundles: " + rule)))
-                    .contains(waiting);
+            String waiting = "waits for the configuration";
+            assertThat(deployer.fails("apply", deployer.text("bundles: " + rule)))
+                    .contains("com.example.rule", waiting, "It was rolled back.");
+            member.print("put", "allowed", "v");
             assertThat(deployer.succeeds("apply", file)).doesNotContain(waiting);
             requireFiltered(member);
         }
@@ -246,12 +247,13 @@ final class DeployTest {
     @Test
     void aMemberKeepsTheJarsOfADeploymentThatItCannotVerify() throws IOException {
         Path snapshot = directory.resolve("snapshot.db");
-        saveAndChangeTheKey(deployer.text("{bundles: [" + rule + "], trial: 0s}"), snapshot);
+        Path plain = TestJar.bundle("com.example.plain").write(directory.resolve("plain.jar"));
+        saveAndChangeTheKey(deployer.text("{bundles: [" + plain + "], trial: 0s}"), snapshot);
         try (Server member = alone("restored")) {
             restore(snapshot, member);
             Path jars = Files.createDirectories(member.data().resolve("quoin.deploy/jars"));
-            Path jar = Files.copy(rule, jars.resolve("0".repeat(64) + ".jar"));
-            member.launch().awaitReady();
+            Path jar = Files.copy(plain, jars.resolve("0".repeat(64) + ".jar"));
+            member.launch();
             // A member finds this problem in the same step in which it deletes unused jars.
             member.awaitLine("is ignored: the deployment is not signed");
             assertThat(jar).exists();
