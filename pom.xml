@@ -7,7 +7,7 @@
 
   <groupId>dev.quoin</groupId>
   <artifactId>quoin</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quoin</name>
   <description>An etcd that can be taken apart</description>

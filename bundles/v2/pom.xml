@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.quoin</groupId>
     <artifactId>quoin</artifactId>
-    <version>2.0.0</version>
+    <version>2.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>v2</artifactId>

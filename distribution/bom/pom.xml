@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quoin</groupId>
   <artifactId>quoin-bom</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quoin BOM</name>
   <description>The versions of the artifacts that Quoin's manual names, and of the annotations and libraries that a bundle is written with</description>

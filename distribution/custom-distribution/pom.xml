@@ -10,7 +10,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quoin</groupId>
   <artifactId>custom-distribution</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quoin custom-distribution</name>
   <description>Parent of a distribution of some features and of bundles of one's own</description>
@@ -37,7 +37,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The distribution to take from. -->
-    <quoin.version>2.0.0</quoin.version>
+    <quoin.version>2.1.0-SNAPSHOT</quoin.version>
     <!-- Names of features, separated by commas; see features/feature.xml of a distribution. -->
     <quoin.features>quoin</quoin.features>
     <!-- all, none, or names of programs in bin, separated by commas. -->

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>quoin-junit</artifactId>
-      <version>2.0.0</version>
+      <version>2.1.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

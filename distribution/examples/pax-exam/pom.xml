@@ -14,7 +14,7 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>quoin-bom</artifactId>
-        <version>2.0.0</version>
+        <version>2.1.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

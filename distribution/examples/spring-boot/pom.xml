@@ -12,7 +12,7 @@
   <version>1.0.0</version>
   <properties>
     <java.version>25</java.version>
-    <quoin.version>2.0.0</quoin.version>
+    <quoin.version>2.1.0-SNAPSHOT</quoin.version>
   </properties>
   <dependencies>
     <dependency>

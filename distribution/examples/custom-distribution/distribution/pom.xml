@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.quoin</groupId>
     <artifactId>custom-distribution</artifactId>
-    <version>2.0.0</version>
+    <version>2.1.0-SNAPSHOT</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>

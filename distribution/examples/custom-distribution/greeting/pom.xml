@@ -14,7 +14,7 @@
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
-      <version>2.0.0</version>
+      <version>2.1.0-SNAPSHOT</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

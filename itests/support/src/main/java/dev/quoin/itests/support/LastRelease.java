@@ -6,9 +6,9 @@ import java.nio.file.Path;
 /** Quoin's last release, as {@code itests/compat/releases/build} builds it from the Git history. {@link Release} is a release of etcd. */
 public final class LastRelease {
     /** The abbreviated commit. The scripts of the tests read it from this line. */
-    public static final String COMMIT = "2ebcd068";
+    public static final String COMMIT = "2f1fb79d";
 
-    public static final String VERSION = "1.5.0";
+    public static final String VERSION = "2.0.0";
 
     private LastRelease() {}
 
