@@ -121,9 +121,9 @@ class ReleasedDataTest {
     void opensTheDirectoriesOfThreeListedMembers(String release, long revision, long hash, String idOfC)
             throws Exception {
         run("tar", "-xf", RELEASED.resolve(release + ".tar.xz").toString());
-        try (Server a = listed("a", 24201).launch();
-                Server b = listed("b", 24211).launch();
-                Server c = listed("c", 24221).launch()) {
+        try (Server a = listed("http", "a", 24201).launch();
+                Server b = listed("http", "b", 24211).launch();
+                Server c = listed("http", "c", 24221).launch()) {
             for (Server member : List.of(a, b, c)) {
                 member.awaitHealthy();
                 assertThat(member.print("endpoint", "hashkv", "--rev=" + revision))
@@ -135,13 +135,39 @@ class ReleasedDataTest {
         }
     }
 
-    /** The peer ports are stored in the directories. */
-    private Server listed(String name, int peerPort) {
+    @Test
+    void opensTheEncryptedDirectoriesOfRelease200WithItsPeerCa() throws Exception {
+        String root = "--user=root:plum";
+        run("tar", "-xf", RELEASED.resolve("2.0.0.tar.xz").toString());
+        String[] secrets = {
+            "--encryption-key-file=" + directory.resolve("sample.keys"),
+            "--peer-ca-key-file=" + directory.resolve("sample-ca.pem")
+        };
+        try (Server a = listed("https", "a", 24201).flags(secrets).launch();
+                Server b = listed("https", "b", 24211).flags(secrets).launch();
+                Server c = listed("https", "c", 24221).flags(secrets).launch()) {
+            for (Server member : List.of(a, b, c)) {
+                member.awaitReady();
+                assertThat(member.print(root, "endpoint", "hashkv", "--rev=32")).contains(", 4262605680");
+            }
+            assertThat(a.quoin("status")).contains("xodus", "some files still need the key");
+            assertThat(b.quoin("status")).contains("mvstore");
+            assertThat(c.quoin("status")).contains("memory");
+            assertThat(a.print(root, "member", "list")).hasLineCount(3).contains("89e2f15d529ae836, started, c, ");
+            assertThat(c.tryPrint("put", "new", "value")).contains("user name is empty");
+            assertThat(c.print(root, "put", "new", "value")).isEqualTo("OK\n");
+            assertThat(b.print(root, "get", "new")).isEqualTo("new\nvalue\n");
+        }
+    }
+
+    /** The peer URLs are stored in the directories. */
+    private Server listed(String scheme, String name, int peerPort) {
+        String host = scheme + "://127.0.0.1:";
         return Server.of(Server.Kind.QUOIN, directory.resolve(name))
                 .embedded()
                 .named(name)
-                .peerUrl("http://127.0.0.1:" + peerPort)
-                .listedIn("a=http://127.0.0.1:24201,b=http://127.0.0.1:24211,c=http://127.0.0.1:24221");
+                .peerUrl(host + peerPort)
+                .listedIn("a=" + host + "24201,b=" + host + "24211,c=" + host + "24221");
     }
 
     @Test
