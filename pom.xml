@@ -167,8 +167,7 @@
     <kotlin.version>2.5.0</kotlin.version>
     <kotlin-logging.version>1.7.9</kotlin-logging.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <!-- With 2.5.252, PowerLossTest and MvStoreFaultyDiskTest lose committed writes. -->
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -213,7 +212,8 @@
     <junit.version>6.1.3</junit.version>
     <junit.oldest>5.14.5</junit.oldest>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.10.1</jqwik.version>
+    <!-- Later versions print a message of their own into every test run. -->
+    <jqwik.version>1.9.3</jqwik.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
   </properties>

@@ -441,7 +441,7 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-indexer-maven-plugin</artifactId>
-        <version>7.2.3</version>
+        <version>${bnd.version}</version>
         <executions>
           <execution>
             <id>index</id>

@@ -102,7 +102,7 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-      <version>3.30.17</version>
+      <version>4.7.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
