@@ -32,7 +32,7 @@ public final class HeapTrimmer {
     private static final int FREE_PERCENT_MIN = 35;
 
     private final long initialBytes;
-    private final boolean regularly;
+    private final boolean concurrent;
 
     /** The smallest size of the heap since the last collection that this class started, or since the start. */
     private long smallestBytes;
@@ -41,8 +41,8 @@ public final class HeapTrimmer {
     private int regularWithoutChange;
     private long checksSinceCollection;
 
-    HeapTrimmer(long initialBytes, boolean regularly) {
-        this.regularly = regularly;
+    HeapTrimmer(long initialBytes, boolean concurrent) {
+        this.concurrent = concurrent;
         this.initialBytes = initialBytes;
         this.smallestBytes = initialBytes;
     }
@@ -59,6 +59,7 @@ public final class HeapTrimmer {
             public void run() {
                 if (trimmer.isDue(runtime.totalMemory(), runtime.freeMemory())) {
                     System.gc();
+                    trimmer.collected(runtime.totalMemory());
                 }
             }
         };
@@ -66,15 +67,17 @@ public final class HeapTrimmer {
     }
 
     /**
-     * A collection is due at once if the heap has outgrown its data. A concurrent one is also due regularly while the heap is above its
-     * initial size, unless the last regular collections have not changed that size.
+     * A collection is due at once if the heap has outgrown its data. The serial collector grows the heap by just what it moves to the old
+     * generation, so its free space shows no garbage, and any growth counts. A concurrent collection is also due regularly while the heap
+     * is above its initial size, unless the last regular collections have not changed that size.
      */
     boolean isDue(long heapBytes, long freeBytes) {
         regularWithoutChange = heapBytes == lastBytes ? regularWithoutChange : 0;
         lastBytes = heapBytes;
         checksSinceCollection++;
-        boolean outgrown = heapBytes > smallestBytes && freeBytes > YOUNG_BYTES + heapBytes / 100 * FREE_PERCENT_MIN;
-        boolean regular = regularly
+        boolean outgrown = heapBytes > smallestBytes
+                && (!concurrent || freeBytes > YOUNG_BYTES + heapBytes / 100 * FREE_PERCENT_MIN);
+        boolean regular = concurrent
                 && heapBytes > initialBytes
                 && checksSinceCollection >= CHECKS_BETWEEN_REGULAR
                 && regularWithoutChange < REGULAR_WITHOUT_CHANGE_MAX;
@@ -86,5 +89,12 @@ public final class HeapTrimmer {
         checksSinceCollection = 0;
         regularWithoutChange += regular ? 1 : 0;
         return true;
+    }
+
+    /** A full collection resizes the heap to fit its data, so only growth beyond that size can be garbage. */
+    void collected(long heapBytes) {
+        if (!concurrent) {
+            smallestBytes = heapBytes;
+        }
     }
 }

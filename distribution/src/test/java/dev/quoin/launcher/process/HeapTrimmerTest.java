@@ -11,10 +11,21 @@ class HeapTrimmerTest {
     @Test
     void aCollectorThatStopsTheProcessNeverRunsByTheClock() {
         HeapTrimmer serial = new HeapTrimmer(128 << 20, false);
+        assertThat(serial.isDue(150 << 20, 20 << 20)).isTrue();
+        serial.collected(200 << 20);
         for (int check = 0; check < 10 * HeapTrimmer.CHECKS_BETWEEN_REGULAR; check++) {
             assertThat(serial.isDue(200 << 20, 20 << 20)).isFalse();
         }
-        assertThat(serial.isDue(250 << 20, 200 << 20)).isTrue();
+    }
+
+    @Test
+    void aSmallHeapIsCollectedEachTimeGarbageHasMadeItGrow() {
+        HeapTrimmer serial = new HeapTrimmer(128 << 20, false);
+        for (int round = 0; round < 3; round++) {
+            assertThat(serial.isDue(128 << 20, 10 << 20)).isFalse();
+            assertThat(serial.isDue(131 << 20, 10 << 20)).isTrue();
+            serial.collected(128 << 20);
+        }
     }
 
     @Test
