@@ -75,11 +75,6 @@
         <condition>quoin-runtime</condition>
         <bundle start-level="10">mvn:dev.quoin/lib.isolated/<xsl:value-of select="@version"/>/jar/shared</bundle>
       </conditional>
-      <!-- The condition never holds. Karaf's resolver ranks a bundle that is listed twice after that of a release which lists it once. -->
-      <conditional>
-        <condition>quoin-never</condition>
-        <bundle start-level="10">mvn:dev.quoin/api/<xsl:value-of select="@version"/></bundle>
-      </conditional>
     </feature>
     <feature>
       <xsl:apply-templates select="@*"/>

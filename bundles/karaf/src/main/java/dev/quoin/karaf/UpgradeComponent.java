@@ -79,8 +79,7 @@ public final class UpgradeComponent implements Supplier<List<String>> {
         upgrades = new Upgrades(
                 own,
                 context.getDataFile("settled-" + own).toPath(),
-                new Choice(data.resolve("quoin-features")),
-                configurations,
+                Choice.in(data, Path.of(context.getProperty("karaf.etc"))),
                 bundles);
     }
 

@@ -29,16 +29,14 @@ final class Upgrades {
     private final Release own;
     private final Path settled;
     private final Choice choice;
-    private final Configurations configurations;
     private final InstalledBundles bundles;
     private String unfinished = "";
 
     /** @param settled exists once this release has been the only one, and lists the names of the archives that had a file then */
-    Upgrades(Release own, Path settled, Choice choice, Configurations configurations, InstalledBundles bundles) {
+    Upgrades(Release own, Path settled, Choice choice, InstalledBundles bundles) {
         this.own = own;
         this.settled = settled;
         this.choice = choice;
-        this.configurations = configurations;
         this.bundles = bundles;
     }
 
@@ -104,20 +102,18 @@ final class Upgrades {
         return names;
     }
 
-    /**
-     * Asks for the recorded features in place of the one that a new archive has installed. Without a record, as after
-     * {@code karaf clean}, it adds the features that have a configuration. Returns whether they are yet to come.
-     */
+    /** Asks for the recorded features in place of the one that a new archive has installed. Returns whether they are yet to come. */
     private boolean restore(InstalledFeatures features) throws Exception {
         Set<String> unasked = Set.of(WHOLE);
         Optional<Set<String>> record = choice.read();
-        if (features.chosen(own).isEmpty() && !record.orElse(Set.of()).isEmpty()) {
+        if (record.isEmpty()) {
+            return false;
+        }
+        Set<String> names = record.get();
+        if (features.chosen(own).isEmpty() && !names.isEmpty()) {
             // Karaf first uninstalls all features of a release that it installs again.
             return true;
         }
-        Set<String> configured = new TreeSet<>(unasked);
-        configured.addAll(configurations.features());
-        Set<String> names = record.orElse(configured);
         if (!features.chosen(own).equals(unasked) || names.equals(unasked)) {
             return false;
         }

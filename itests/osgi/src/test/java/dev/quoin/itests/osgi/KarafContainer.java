@@ -76,6 +76,13 @@ final class KarafContainer implements AutoCloseable {
         return new KarafContainer(home, shellPort);
     }
 
+    /** Starts the same Karaf without its directory {@code data/}, as {@code bin/karaf clean} does. */
+    KarafContainer startedClean() throws IOException, InterruptedException {
+        close();
+        new Shell(home).run("rm -r data/*");
+        return new KarafContainer(home, shellPort);
+    }
+
     /** Puts a file into {@code deploy/}, where Karaf installs it. */
     void deploy(Path file) throws IOException {
         Path whole = Files.copy(file, home.resolve(file.getFileName()));

@@ -42,11 +42,11 @@ final class KarafFilterTest {
             for (String command : new String[] {"bundle:update", "bundle:refresh", "bundle:restart"}) {
                 FutureTask<String> running = new FutureTask<>(() -> karaf.shell(command + LIMITS));
                 new Thread(running).start();
-                while (!running.isDone()) {
+                do {
                     assertThat(client.tryPut("full/more", "v").getCode())
                             .as(command)
                             .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-                }
+                } while (!running.isDone());
                 running.get();
             }
 

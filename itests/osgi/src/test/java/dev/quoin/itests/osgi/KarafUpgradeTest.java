@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** From the last release to this one and back, in each of the orders that Karaf's users take, beside an application. */
 @Tag("felix")
-@Tag("long")
 final class KarafUpgradeTest {
     private static final String OLD = LastRelease.VERSION;
     private static final Path OLD_KAR = LastRelease.home().resolve("quoin.kar");
@@ -74,6 +73,7 @@ final class KarafUpgradeTest {
 
     /** Without an application, Quoin's bundles go with their archive. With one, some stay. */
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(booleans = {true, false})
     void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain(boolean withApplication) throws Exception {
         deploy(OLD_KAR, "old");
@@ -94,30 +94,38 @@ final class KarafUpgradeTest {
         assertThat(archives()).containsExactly("old");
     }
 
-    /** The last release records no choice in this order. */
+    /** The issuer's line stays in the configuration after its feature was uninstalled, and must not bring the logins back. */
     @Test
-    void theConfiguredFeaturesStayWhenTheArchiveIsOverwritten() throws Exception {
+    void theChosenFeaturesOutlastAnUpgradeAndACleanStart() throws Exception {
         karaf.configure(
                 "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
         // Karaf takes an overwritten file for a deleted one if it has first installed it during its very first start.
         karaf.shell("kar:list");
         deploy(OLD_KAR, "quoin");
-        awaitOnly(OLD, List.of("quoin"));
-        installApplication();
-        karaf.shell("feature:install quoin-oidc");
+        awaitOnly(OLD, List.of("quoin", "quoin-oidc"));
+        karaf.shell("feature:install quoin-deploy; feature:uninstall quoin-oidc");
+        List<String> chosen = List.of("quoin", "quoin-deploy");
 
         deploy(NEW_KAR, "quoin");
-        awaitOnly(NEW, List.of("quoin", "quoin-oidc"));
+        awaitOnly(NEW, chosen);
 
-        // A recorded choice counts for more than a configuration that was left behind.
-        karaf.shell("feature:uninstall quoin-oidc");
-        remove("quoin");
-        deploy(NEW_KAR, "next");
-        Await.until("the next archive", () -> Files.exists(storage.resolve("next/quoin-seen")));
+        karaf = karaf.startedClean();
+        Await.until("the archive", () -> Files.exists(storage.resolve("quoin/quoin-seen")));
+        awaitOnly(NEW, chosen);
+    }
+
+    @Test
+    @Tag("long")
+    void withoutARecordAConfigurationInstallsNoFeature() throws Exception {
+        karaf.configure(
+                "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
+        deploy(NEW_KAR, "quoin");
+        Await.until("the archive", () -> Files.exists(storage.resolve("quoin/quoin-seen")));
         awaitOnly(NEW, List.of("quoin"));
     }
 
     @Test
+    @Tag("long")
     void aSmallMemberStaysSmallWhicheverArchiveIsRemovedFirst() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
@@ -145,6 +153,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theApplicationMovesByTheUpgradeFeatureAndBackWhenTheArchiveIsDeleted() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
@@ -164,6 +173,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theFeaturesStayIfTheArchiveIsRemovedFirstFromAnotherStorage() throws Exception {
         karaf.close();
         storage = karaf.home().resolve("archives");
@@ -187,6 +197,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void aKarafWithoutAMemberOpensNoPortAndFoundsNone() throws Exception {
         Path archive = Files.copy(NEW_KAR, karaf.home().resolve("first.kar"));
         karaf.shell("kar:install --no-start " + archive.toUri() + "; feature:install quoin-singleton");
@@ -203,6 +214,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void thePeerPortClosesWhenOnlyAProxyRemains() throws Exception {
         deploy(NEW_KAR, "new");
         awaitOnly(NEW, List.of("quoin"));
@@ -217,6 +229,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theArchiveIsReplacedWhileKarafIsStopped() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
@@ -239,6 +252,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theReleasesComeFromMaven() throws Exception {
         publish(OLD_KAR);
         publish(NEW_KAR);
@@ -259,6 +273,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void anApplicationThatNeedsTheWholeMemberMovesWithIt() throws Exception {
         publish(OLD_KAR);
         publish(NEW_KAR);
@@ -276,6 +291,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theRunningReleaseStaysIfAnApplicationNamesItsRepository() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
@@ -291,6 +307,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void anUpgradeThatACrashHasInterruptedIsFinished() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
@@ -308,6 +325,7 @@ final class KarafUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void theMemberOutlastsAnotherProductsArchiveAStopAndASecondFileOfItsRelease() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
