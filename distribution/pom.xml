@@ -567,6 +567,25 @@
               </arguments>
             </configuration>
           </execution>
+          <!-- After everything that adds a file. -->
+          <execution>
+            <id>release-files</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.quoin.launcher.packaging.ReleaseFiles</argument>
+                <argument>${project.build.directory}/quoin</argument>
+                <argument>${project.basedir}</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <!-- As after an installation, for the tests of other modules. -->
           <execution>
             <id>share-classes</id>

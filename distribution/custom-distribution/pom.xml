@@ -44,6 +44,8 @@
     <quoin.tools>all</quoin.tools>
     <!-- false leaves out the native cryptography library. -->
     <quoin.native-crypto>true</quoin.native-crypto>
+    <!-- Further files to pack, by their paths in the unpacked distribution, separated by commas. -->
+    <quoin.include/>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>
 
@@ -155,6 +157,7 @@
                     <argument>--tools=${quoin.tools}</argument>
                     <argument>--native-crypto=${quoin.native-crypto}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
+                    <argument>--include=${quoin.include}</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>
                 </configuration>

@@ -14,14 +14,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** {@code bin/quoin-distribution}: writes a distribution of fewer features, or with bundles of one's own. */
 public final class DistributionCommand {
     private static final String USAGE = """
             Usage: quoin-distribution [--features NAME,...] [--tools NAME,...] [--native-crypto true|false]
-                                      [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
+                                      [--bundle JAR|DIRECTORY]... [--include FILE,...] --output NAME.tar.gz
 
-            Writes a tarball of this distribution with only the bundles of the features chosen.
+            Writes a tarball of this distribution with only the bundles of the features chosen. Of the files that are
+            not the release's own, it packs etc/*.cfg and features/*.xml, and names those that it leaves out.
 
               --features   the features to include, by their names in features/*.xml; -NAME leaves out one bundle, as in -wal
                            (default: QUOIN_FEATURES if it is set, otherwise etc/features.cfg)
@@ -32,6 +34,7 @@ public final class DistributionCommand {
                            TLS then uses the JVM's own providers
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own";
                            a bundle with the symbolic name of a packed one replaces it
+              --include    further files to pack, whatever they hold, by their paths in the distribution, as in etc/ca.pem
               --output     the tarball to write; its top-level directory is NAME
               --from       the directory of the unpacked distribution to copy from (default: this distribution)
             """;
@@ -41,6 +44,7 @@ public final class DistributionCommand {
     private String tools = "all";
     private boolean nativeCrypto = true;
     private final List<Path> added = new ArrayList<>();
+    private final List<String> included = new ArrayList<>();
     private Path output = Path.of("");
 
     private DistributionCommand(Map<String, String> environment) {
@@ -81,31 +85,39 @@ public final class DistributionCommand {
             if (name.equals("--help") || name.equals("-h")) {
                 return false;
             }
-            String value;
             int equals = name.indexOf('=');
             if (equals > 0) {
-                value = name.substring(equals + 1);
-                name = name.substring(0, equals);
-            } else if (++i < arguments.length) {
-                value = arguments[i];
-            } else {
+                option(name.substring(0, equals)).take(name.substring(equals + 1));
+                continue;
+            }
+            Option option = option(name);
+            if (++i == arguments.length) {
                 throw new Refusal(Form.USAGE, name + " needs a value");
             }
-            take(name, value);
+            option.take(arguments[i]);
         }
         return true;
     }
 
-    private void take(String name, String value) throws Refusal {
-        switch (name) {
-            case "--features" -> features = value;
-            case "--tools" -> tools = value;
-            case "--native-crypto" -> nativeCrypto = parseBoolean(name, value);
-            case "--bundle" -> added.add(Path.of(value));
-            case "--output" -> output = Path.of(value);
-            case "--from" -> from = Path.of(value);
+    private interface Option {
+        void take(String value) throws Refusal;
+    }
+
+    private Option option(String name) throws Refusal {
+        return switch (name) {
+            case "--features" -> value -> features = value;
+            case "--tools" -> value -> tools = value;
+            case "--native-crypto" -> value -> nativeCrypto = parseBoolean(name, value);
+            case "--bundle" -> value -> added.add(Path.of(value));
+            case "--include" ->
+                value -> Stream.of(value.split(",", -1))
+                        .map(String::strip)
+                        .filter(file -> !file.isEmpty())
+                        .forEach(included::add);
+            case "--output" -> value -> output = Path.of(value);
+            case "--from" -> value -> from = Path.of(value);
             default -> throw new Refusal(Form.USAGE, "unknown option " + name);
-        }
+        };
     }
 
     private static boolean parseBoolean(String name, String value) throws Refusal {
@@ -121,11 +133,17 @@ public final class DistributionCommand {
             throw new Refusal(Form.USAGE, "--output is required; give the name of the tarball to write");
         }
         List<String> chosen = FeatureList.chosen(from, features);
-        int bundles = new CustomDistribution(
-                        from, chosen, ownBundles(out), new ToolSelection(from, tools), nativeCrypto)
+        CustomDistribution.Contents contents = new CustomDistribution(
+                        from, chosen, ownBundles(out), new ToolSelection(from, tools), nativeCrypto, included)
                 .write(output);
+        contents.configurations()
+                .forEach(name -> out.println("packed " + name + ", which everybody who gets the tarball can read"));
+        contents.leftOut().forEach(name -> out.println("left out " + name));
+        if (!contents.leftOut().isEmpty()) {
+            out.println("to pack a file that was left out, name it in --include");
+        }
         try {
-            out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");
+            out.println("wrote " + output + ": " + contents.bundles() + " bundles, " + Files.size(output) + " bytes");
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot read " + output + ": " + FailureText.of(e, output));
         }

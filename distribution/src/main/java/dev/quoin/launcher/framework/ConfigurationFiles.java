@@ -58,7 +58,7 @@ public final class ConfigurationFiles {
     }
 
     /** Lists the configuration files by PID. */
-    static Map<String, Path> list(Path directory) throws Refusal {
+    public static Map<String, Path> list(Path directory) throws Refusal {
         Map<String, Path> found = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*" + SUFFIX)) {
             for (Path file : files) {
@@ -72,7 +72,8 @@ public final class ConfigurationFiles {
         return found;
     }
 
-    static String text(Path file) throws IOException {
+    /** Reads a file in any of the supported encodings. */
+    public static String text(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(BYTES_MAX + 1);
@@ -111,7 +112,8 @@ public final class ConfigurationFiles {
         return result.toString();
     }
 
-    static Map<String, Object> read(Path file) throws Refusal {
+    /** Reads the settings of one file. */
+    public static Map<String, Object> read(Path file) throws Refusal {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(plainSyntax(text(file))));

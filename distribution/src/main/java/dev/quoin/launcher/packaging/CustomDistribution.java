@@ -7,21 +7,18 @@ import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.BundleName;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.os.FailureText;
-import dev.quoin.os.FileModes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -29,34 +26,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a distribution from another one, with only the bundles of the chosen features, plus the user's bundles as the
- * feature {@value #OWN} or as {@link Replacements}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen
+ * feature {@value #OWN} or as {@link Replacements}. The {@link PackedFiles} are copied unchanged, except the tools that were not chosen
  * and, on request, the native cryptography library.
  */
 public final class CustomDistribution {
     /** The feature of the bundles that were added. */
     static final String OWN = "own";
 
-    private static final String OWN_FILE = "features/own.xml";
-    private static final String CHOICE_FILE = "etc/features.cfg";
-    /** The paths that are copied, including the files that the features install in Karaf. */
-    private static final List<String> PARTS = List.of(
-            "bin",
-            "docs",
-            "etc",
-            "examples",
-            "features",
-            "kubernetes",
-            "lib",
-            "sdk",
-            "service",
-            "system/dev/quoin/features",
-            "CHANGELOG.md",
-            "LICENSE",
-            "NOTICE",
-            "licenses",
-            "SECURITY.md",
-            "README.md");
+    static final String CHOICE_FILE = "etc/features.cfg";
 
+    private static final String OWN_FILE = "features/own.xml";
     private static final String NATIVE_CRYPTO = "lib/native/";
     private static final String SUFFIX = ".tar.gz";
 
@@ -65,14 +44,30 @@ public final class CustomDistribution {
     private final List<OwnBundle> added;
     private final ToolSelection tools;
     private final boolean nativeCrypto;
+    private final List<String> included;
+
+    /**
+     * What a tarball has. Paths are from the distribution's root.
+     *
+     * @param configurations the configuration files that it has although the user did not name them
+     * @param leftOut the files and directories that are neither the release's nor read by a distribution
+     */
+    public record Contents(int bundles, List<String> configurations, List<String> leftOut) {}
 
     /**
      * @param home the distribution to take from
      * @param features names of features
      * @param nativeCrypto whether to copy the native cryptography library, if {@code home} has it
+     * @param included further files to copy, by their paths from {@code home}
      */
     public CustomDistribution(
-            Path home, List<String> features, List<OwnBundle> added, ToolSelection tools, boolean nativeCrypto) {
+            Path home,
+            List<String> features,
+            List<OwnBundle> added,
+            ToolSelection tools,
+            boolean nativeCrypto,
+            List<String> included) {
+        this.included = included;
         this.nativeCrypto = nativeCrypto;
         this.tools = tools;
         this.home = home;
@@ -80,12 +75,8 @@ public final class CustomDistribution {
         this.added = added;
     }
 
-    /**
-     * Writes the tarball, whose top directory has the tarball's name.
-     *
-     * @return the number of bundles in it
-     */
-    public int write(Path tarball) throws Refusal {
+    /** Writes the tarball, whose top directory has the tarball's name. */
+    public Contents write(Path tarball) throws Refusal {
         String root = tarball.getFileName().toString();
         if (!root.endsWith(SUFFIX)) {
             throw new Refusal(
@@ -132,14 +123,16 @@ public final class CustomDistribution {
                         + "\n");
         DistributionCheck.check(files.values());
         try {
-            refusePrivateSettings();
-            takeOver(files);
+            PackedFiles packed = PackedFiles.of(
+                    home, included, added.stream().map(OwnBundle::jar).toList());
+            files.putAll(packed.files());
             replacements.rewrite(files).forEach(texts::putIfAbsent);
             files.keySet().removeIf(tools::leavesOut);
             if (!nativeCrypto) {
                 files.keySet().removeIf(file -> file.startsWith(NATIVE_CRYPTO));
             }
             write(tarball, root, files, texts);
+            return new Contents(bundles, packed.configurations(), packed.leftOut());
         } catch (FileAlreadyExistsException e) {
             throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getFile() + " is not a directory");
         } catch (AccessDeniedException e) {
@@ -147,7 +140,6 @@ public final class CustomDistribution {
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + FailureText.of(e, tarball));
         }
-        return bundles;
     }
 
     /** Returns the user's bundle that replaces a jar of the distribution, or null. */
@@ -165,46 +157,6 @@ public final class CustomDistribution {
             return Files.mismatch(jar, other) < 0;
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot read " + other + ": " + FailureText.of(e, other));
-        }
-    }
-
-    /**
-     * Everybody can read what is in a tarball, so a key or a password among the settings must not get into one. Where the
-     * distribution's own files are private too, as under a strict umask, a mode says nothing.
-     */
-    private void refusePrivateSettings() throws IOException, Refusal {
-        Path settings = home.resolve("etc");
-        if (!Files.exists(settings) || !FileModes.isOpenToAll(home.resolve("lib"))) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(settings, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path path : all.filter(Files::exists).toList()) {
-                if (!path.equals(home.resolve(CHOICE_FILE)) && !FileModes.isOpenToAll(path)) {
-                    throw new Refusal(
-                            Form.RAW,
-                            path + " is private, but everybody could read it in the tarball; move it out of " + settings
-                                    + ", or run chmod a+rX on it if it holds no secret");
-                }
-            }
-        }
-    }
-
-    /**
-     * Adds the files of {@link #PARTS}. That leaves out data, and the class cache, which is valid only where it was
-     * made.
-     */
-    private void takeOver(Map<String, Path> files) throws IOException {
-        for (String part : PARTS) {
-            Path place = home.resolve(part);
-            if (!Files.exists(place)) {
-                continue;
-            }
-            // In the Debian package, etc is a link.
-            try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
-                for (Path file : all.filter(Files::isRegularFile).toList()) {
-                    files.put(slashed(home.relativize(file)), file);
-                }
-            }
         }
     }
 
@@ -264,7 +216,7 @@ public final class CustomDistribution {
     }
 
     private String place(BundleEntry entry) throws Refusal {
-        return slashed(home.relativize(FeatureList.jar(home, entry.url())));
+        return PackedFiles.slashed(home.relativize(FeatureList.jar(home, entry.url())));
     }
 
     private static Path present(Path jar) throws Refusal {
@@ -275,9 +227,5 @@ public final class CustomDistribution {
                             + "; leave its feature out of --features, or give a complete distribution in --from");
         }
         return jar;
-    }
-
-    private static String slashed(Path path) {
-        return path.toString().replace('\\', '/');
     }
 }

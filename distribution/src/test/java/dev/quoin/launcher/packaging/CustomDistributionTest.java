@@ -12,8 +12,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CustomDistributionTest {
     @TempDir
@@ -33,11 +37,12 @@ class CustomDistributionTest {
     @BeforeEach
     void makeDistribution() throws IOException {
         home = directory.resolve("home");
+        userFile("lib/release.files", "lib/release.files\nlib/not-in-this-distribution.jar\n");
         file("bin/etcd", "#!/bin/sh");
         file("lib/launcher.jar", "launcher");
-        file("shared/classes-25.aot", "for this place only");
-        file("default.etcd/member/snap/db", "somebody's data");
-        file("etc/features.cfg", "all\n");
+        userFile("shared/classes-25.aot", "for this place only");
+        userFile("default.etcd/member/snap/db", "somebody's data");
+        userFile("etc/features.cfg", "all\n");
         file("features/feature.xml", """
                 <features>
                   <feature name="few"><bundle start-level="10">mvn:g/a/1</bundle></feature>
@@ -58,6 +63,7 @@ class CustomDistributionTest {
                         "mine/etc/features.cfg",
                         "mine/features/feature.xml",
                         "mine/lib/launcher.jar",
+                        "mine/lib/release.files",
                         "mine/system/g/a/1/a-1.jar");
         assertThat(files.get("mine/etc/features.cfg").lines()).contains("few");
         assertThat(text(out)).contains("1 bundles");
@@ -82,7 +88,7 @@ class CustomDistributionTest {
 
     @Test
     void leavesOutABundleByEitherNameThatTheCommandsAccept() throws IOException {
-        file("features/more.xml", """
+        userFile("features/more.xml", """
                 <features><feature name="more"><bundle>mvn:dev.quoin/c/1</bundle></feature></features>
                 """);
         jar(home.resolve("system/dev/quoin/c/1/c-1.jar"), "dev.quoin.c", "1");
@@ -95,28 +101,109 @@ class CustomDistributionTest {
 
     @Test
     void takesTheSettingsFromALinkedDirectory() throws IOException {
-        file("etc/com.example.cfg", "a=b");
+        userFile("etc/com.example.cfg", "a=b");
         Files.createSymbolicLink(home.resolve("etc"), Files.move(home.resolve("etc"), directory.resolve("settings")));
         assertThat(run("--features=few", "--output", archive().toString())).isZero();
         assertThat(read(archive())).containsEntry("mine/etc/com.example.cfg", "a=b");
     }
 
     @Test
-    void refusesToPublishAPrivateFileOfTheSettings() throws IOException {
-        file("etc/keys/store.key", "secret");
-        FileModes.set(home.resolve("lib"), "rwxr-xr-x");
-        FileModes.set(home.resolve("etc"), "rwxr-xr-x");
-        for (String closed : new String[] {"etc/keys", "etc/keys/store.key"}) {
-            FileModes.set(home.resolve("etc/keys"), "rwxr-xr-x");
-            FileModes.set(home.resolve(closed), "rwxr-x---");
-            assertThat(run("--features=few", "--output=" + archive())).isOne();
-            assertThat(text(errors)).contains(home.resolve(closed) + " is private");
-            assertThat(archive()).doesNotExist();
+    void leavesOutAndNamesWhatNoDistributionReads() throws IOException {
+        List<String> strays = List.of(
+                "bin/default.etcd/member/snap/db",
+                "bin/deploy.key",
+                "etc/.hidden.cfg",
+                "etc/data.keys",
+                "etc/dev.quoin.member.cfg",
+                "etc/keys/store.cfg",
+                "features/peer-ca.pem",
+                "lib/server.key");
+        for (String name : strays) {
+            userFile(name, "hunter2");
         }
+        userFile("etc/com.example.cfg", "a=b");
 
-        // With a strict umask all files are private, and the mode marks none as a secret.
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(read(archive())).doesNotContainValue("hunter2").containsKey("mine/etc/com.example.cfg");
+        assertThat(text(out)
+                        .lines()
+                        .filter(line -> line.startsWith("left out "))
+                        .map(line -> line.substring(9)))
+                .containsExactly(
+                        "bin/default.etcd/",
+                        "bin/deploy.key",
+                        "default.etcd/",
+                        "etc/.hidden.cfg",
+                        "etc/data.keys",
+                        "etc/dev.quoin.member.cfg",
+                        "etc/keys/",
+                        "features/peer-ca.pem",
+                        "lib/server.key");
+        assertThat(text(out)).contains("packed etc/com.example.cfg");
+    }
+
+    @Test
+    void packsTheFilesThatAreNamed() throws IOException {
+        userFile("etc/tls/ca.pem", "certificate");
+        userFile("etc/tls/ca.key", "key");
+        userFile("etc/com.example.cfg", "url = https://me:hunter2@example.com");
+
+        assertThat(run("--include=./etc/tls/ca.pem, etc/com.example.cfg", "--include=", "--output=" + archive()))
+                .isZero();
+        assertThat(read(archive()))
+                .containsKeys("mine/etc/tls/ca.pem", "mine/etc/com.example.cfg")
+                .doesNotContainKey("mine/etc/tls/ca.key");
+        assertThat(text(out)).contains("left out etc/tls/ca.key");
+
+        for (String wrong :
+                List.of("etc/tls", "etc/none", "../mine.tar.gz", archive().toString())) {
+            assertThat(run("--include=" + wrong, "--output=" + archive())).isEqualTo(2);
+            assertThat(text(errors)).contains("there is no file " + wrong);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "word = hunter2",
+                "WORD: hunter2",
+                "# word = hunter2",
+                "url = https://me:hunter2@example.com",
+                "url = https\\://me\\:hunter2@example.com",
+                "# see https://me:hunter2@example.com",
+                "key = -----BEGIN EC PRIVATE KEY-----\\nhunter2"
+            })
+    void refusesAConfigurationWithASecret(String line) throws IOException {
+        Path jar = TestJar.bundle("com.example")
+                .text("OSGI-INF/metatype/login.xml", """
+                        <m:MetaData xmlns:m="http://www.osgi.org/xmlns/metatype/v1.4.0">
+                          <OCD id="login"><AD id="user" type="String"/><AD id="word" type="Password"/></OCD>
+                          <Designate factoryPid="com.example"><Object ocdref="login"/></Designate>
+                        </m:MetaData>
+                        """)
+                .write(directory.resolve("login.jar"));
+        userFile("etc/com.example~east.cfg", "user = me\n" + line);
+        userFile("etc/com.other.cfg", "word = hello");
+
+        assertThat(run("--bundle=" + jar, "--output=" + archive())).isOne();
+        assertThat(text(errors)).contains("--include etc/com.example~east.cfg").doesNotContain("hunter2");
+        assertThat(archive()).doesNotExist();
+
+        userFile("etc/com.example~east.cfg", "user = me\nword =\n# The word is given by a deployment.");
+        assertThat(run("--bundle=" + jar, "--output=" + archive())).isZero();
+    }
+
+    @Test
+    void refusesAConfigurationThatItsOwnerHasClosed() throws IOException {
+        userFile("etc/com.example.cfg", "undeclared = hunter2");
+        FileModes.set(home.resolve("lib"), "rwxr-xr-x");
+        FileModes.set(home.resolve("etc/com.example.cfg"), "rw-------");
+        assertThat(run("--output=" + archive())).isOne();
+        assertThat(text(errors)).contains("com.example.cfg is closed to other users");
+
+        // With a strict umask all files are closed.
         FileModes.set(home.resolve("lib"), "rwx------");
-        assertThat(run("--features=few", "--output=" + archive())).isZero();
+        assertThat(run("--output=" + archive())).isZero();
     }
 
     @Test
@@ -338,7 +425,7 @@ class CustomDistributionTest {
     @Test
     void keepsLongNamesAndWhatIsExecutable() throws IOException {
         String name = "etc/" + "com.example.".repeat(10) + "cfg";
-        file(name, "long");
+        userFile(name, "long");
         assertThat(run("--output=" + archive())).isZero();
         assertThat(read(archive())).containsEntry("mine/" + name, "long");
         assertThat(Program.output("tar", "-tvzf", archive()))
@@ -357,6 +444,8 @@ class CustomDistributionTest {
     @EnabledOnOs(OS.LINUX)
     void tarRefusesTheArchiveThatAFailureLeaves() throws IOException, InterruptedException {
         // A regular file that not even root can read.
+        file("lib/unreadable", "");
+        Files.delete(home.resolve("lib/unreadable"));
         Files.createSymbolicLink(home.resolve("lib/unreadable"), Path.of("/proc/self/clear_refs"));
 
         assertThat(run("--output=" + archive())).isEqualTo(1);
@@ -404,7 +493,13 @@ class CustomDistributionTest {
         return directory.resolve("mine.tar.gz");
     }
 
+    /** Writes a file of the release. */
     private void file(String name, String content) throws IOException {
+        userFile(name, content);
+        Files.writeString(home.resolve("lib/release.files"), name + "\n", StandardOpenOption.APPEND);
+    }
+
+    private void userFile(String name, String content) throws IOException {
         Path file = home.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, content);
