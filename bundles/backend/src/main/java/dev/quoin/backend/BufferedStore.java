@@ -10,6 +10,7 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.shares.StateHeap;
 import dev.quoin.backend.buffer.BatchQueue;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.BufferedTxn;
@@ -317,7 +318,8 @@ final class BufferedStore implements StateStore {
             throw new MoveRefusedException(
                     Reason.NOT_SERVING, "the store is being replaced by a snapshot from the leader; try again later");
         }
-        FreeSpaceCheck freeSpace = new FreeSpaceCheck(directory.disk(), directory.path("."));
+        FreeSpaceCheck freeSpace = new FreeSpaceCheck(
+                directory.disk(), directory.path("."), checkpoint instanceof StateHeap heap ? heap : null);
         freeSpace.requireAtStart(writer.factory(), target, this);
         Migration move = new Migration(
                 new Migration.Dependencies(

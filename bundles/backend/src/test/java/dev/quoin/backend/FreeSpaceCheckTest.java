@@ -1,12 +1,20 @@
 package dev.quoin.backend;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.MoveRefusedException;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.shares.MemoryShare;
+import dev.quoin.api.shares.StateHeap;
 import dev.quoin.backend.migration.FreeSpaceCheck;
+import dev.quoin.backend.migration.Migration;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
 import java.nio.file.Path;
@@ -27,7 +35,8 @@ class FreeSpaceCheckTest extends ThreeEngines {
                         return usable;
                     }
                 },
-                root);
+                root,
+                null);
     }
 
     private static void fits(FreeSpaceCheck room, BackendFactory from, BackendFactory to, long bytes) {
@@ -54,9 +63,53 @@ class FreeSpaceCheckTest extends ThreeEngines {
     @Test
     void theDiskIsLeftOnlyByAStoreThatFitsTheLimitForKeys() {
         FreeSpaceCheck room = room(Long.MAX_VALUE);
-        long bytesAtLimit = MemoryShare.STATE.bytes() / 120 * 100;
+        long bytesAtLimit = MemoryShare.STATE.bytes();
         fits(room, xodus, memory, bytesAtLimit - MIB);
         refused(room, xodus, memory, bytesAtLimit + MIB, "raise QUOIN_HEAP");
+    }
+
+    /** The engine's overhead for each record shows only in the copy. */
+    @Test
+    void theMembersCalculationDecidesBeforeTheCopyAndAgainBeforeItServes() throws Exception {
+        ActiveStore active = active(new LocalDisk(), "xodus");
+        try (StateStore store = active.open(root)) {
+            StoreTxn txn = store.begin();
+            for (int i = 0; i < 1_000; i++) {
+                txn.put(Bucket.KEY, ("k" + i).getBytes(UTF_8), new byte[1]);
+            }
+            txn.end();
+            store.commit(Durability.SYNCED);
+
+            store.checkpointBy(new Owner(store.sizeInUse()));
+            assertThatThrownBy(() -> active.switchTo("memory", null, progress -> {}))
+                    .isInstanceOf(MoveRefusedException.class)
+                    .hasMessageContaining("its key index");
+            memory.sizeOnDisk = 2 * store.sizeInUse();
+            store.checkpointBy(new Owner(store.sizeInUse() + 1));
+            Migration begun = active.switchTo("memory", null, progress -> {});
+            assertThatThrownBy(begun::await).hasMessageContaining("its key index");
+            assertThat(store.engine()).isEqualTo("xodus");
+
+            store.checkpointBy(new Owner(MIB));
+            active.switchTo("memory", null, progress -> {}).await();
+            assertThat(store.engine()).isEqualTo("memory");
+        }
+    }
+
+    /** A member whose key index takes 1 MiB, and leaves so many bytes for an engine. */
+    private record Owner(long roomBytes) implements StateStore.Checkpoint, StateHeap {
+        @Override
+        public void complete(Watcher watcher) {}
+
+        @Override
+        public long usedBytesWith(long engineBytes) {
+            return MIB + engineBytes;
+        }
+
+        @Override
+        public long lowSpaceBytes() {
+            return MIB + roomBytes;
+        }
     }
 
     @Test

@@ -91,7 +91,6 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
                 peers.raftTransport(),
                 dependencies.executors());
         loop.replayFirst(replay);
-        state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall, fenced);
     }
 

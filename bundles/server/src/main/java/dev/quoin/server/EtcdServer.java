@@ -41,6 +41,7 @@ import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +99,7 @@ final class EtcdServer implements AutoCloseable {
         peers.connect(consensus, this::takesMessages, () -> integrity().suspect(), observer::fatal);
 
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
-        quota = state.quota(options, dependencies.meters());
+        quota = state.quota(options, () -> services().kv().reusesFreedSpace(), dependencies.meters());
         SlowRequests slow = new SlowRequests(
                 dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
@@ -160,6 +161,8 @@ final class EtcdServer implements AutoCloseable {
     /** Starts the executors and the timers; the member elects itself at once if it is the only voter. */
     void start() {
         state.membership().versions().logCapabilities();
+        // This begins the switch to a changed --storage-backend, which a start that is refused must not do.
+        state.current().checkpointBy(new StoreOwner(consensus, Objects.requireNonNull(quota.heapLimit())));
         if (apart().isEmpty()) {
             peers.open();
         }

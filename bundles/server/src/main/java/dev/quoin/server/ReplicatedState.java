@@ -36,6 +36,7 @@ import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,8 +161,12 @@ record ReplicatedState(
                 peers.requests());
     }
 
-    /** The limits of this state, on disk and in the heap of this process. */
-    Quota quota(MemberOptions options, Meters meters) {
+    /**
+     * The limits of this state, on disk and in the heap of this process.
+     *
+     * @param reusesFreedSpace whether the quota applies to the size in use, and not to the total size
+     */
+    Quota quota(MemberOptions options, BooleanSupplier reusesFreedSpace, Meters meters) {
         HeapLimit.Dependencies dependencies = new HeapLimit.Dependencies(
                 this::keyValues,
                 () -> store().durable() ? 0 : store().sizeOnDisk(),
@@ -170,13 +175,7 @@ record ReplicatedState(
                 alarms);
         HeapLimit heap = new HeapLimit(dependencies, MemberJvm.heapBytes());
         heap.observe(meters);
-        // The engines reuse freed space, so a member without an operator is spared etcd's defragmentation.
-        // Otherwise the retention auto would give up the history of a full store, and gain no room by that.
-        boolean defaultRetention = options.compaction().retention().isEmpty();
-        LongSupplier size = () -> options.isListed()
-                        || (defaultRetention && membership.defaultRetention().isAuto())
-                ? store().sizeInUse()
-                : store().totalSize();
+        LongSupplier size = () -> reusesFreedSpace.getAsBoolean() ? store().sizeInUse() : store().totalSize();
         return new Quota(
                 options.storage().quotaBytes(), () -> membership.appliesFrom(CompatibilityLevel.V3_5), size, heap);
     }

@@ -111,6 +111,9 @@ final class Copier {
                 betweenPieces(0);
             });
             migration.checkGoingOn();
+            if (!target.durable() && dependencies.writer().factory().durable()) {
+                dependencies.freeSpace().requireWithinLimit(to.sizeOnDisk());
+            }
             if (changeover.flip(pauseNanos, () -> written.replay(tee.size()), migration::seal)) {
                 return;
             }

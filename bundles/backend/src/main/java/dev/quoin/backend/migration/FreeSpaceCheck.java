@@ -9,12 +9,14 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.jvm.MemberJvm;
 import dev.quoin.api.shares.MemoryShare;
+import dev.quoin.api.shares.StateHeap;
 import dev.quoin.backend.buffer.WriterWork;
 import dev.quoin.common.errors.Advice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a second store fits beside the first. A migration is refused only if it cannot fit. What an engine adds to the
@@ -42,8 +44,11 @@ public final class FreeSpaceCheck {
 
     private final Disk disk;
     private final Path directory;
+    private final @Nullable StateHeap heap;
 
-    public FreeSpaceCheck(Disk disk, Path directory) {
+    /** @param heap the calculation of the store's member; null if only the store's own bytes are known */
+    public FreeSpaceCheck(Disk disk, Path directory, @Nullable StateHeap heap) {
+        this.heap = heap;
         this.disk = disk;
         this.directory = directory;
     }
@@ -110,18 +115,33 @@ public final class FreeSpaceCheck {
             requireDisk("the copy", bytesInUse);
             return;
         }
-        requireHeap(bytesInUse / 100 * (100 + HEAP_OVERHEAD_PERCENT), from.durable() ? 0 : bytesInUse);
         if (from.durable()) {
+            requireWithinLimit(bytesInUse);
             requireDisk("the checkpoint", bytesInUse);
+        } else {
+            requireHeapForBoth(bytesInUse / 100 * (100 + HEAP_OVERHEAD_PERCENT), bytesInUse);
         }
     }
 
-    private static void requireHeap(long needed, long taken) throws MoveRefusedException {
-        long heap = taken == 0 ? MemoryShare.STATE.bytes() : MemberJvm.heapBytes() / 100 * HEAP_PERCENT;
-        if (needed + taken > heap) {
-            throw refused("the store needs about " + mib(needed) + " of heap"
-                    + (taken == 0 ? "" : " in addition to the " + mib(taken) + " of the current copy")
-                    + ", but only " + mib(heap) + " is available; " + Advice.RAISE_HEAP);
+    /**
+     * Refuses an engine on the heap with which the member would be short of space, and would soon raise NOSPACE for its whole cluster.
+     *
+     * @param engineBytes the bytes of the records before the copy begins, and the copy's own size before it serves
+     */
+    void requireWithinLimit(long engineBytes) throws MoveRefusedException {
+        long needed = heap == null ? engineBytes : heap.usedBytesWith(engineBytes);
+        long available = heap == null ? MemoryShare.STATE.bytes() : heap.lowSpaceBytes();
+        if (needed >= available) {
+            throw refused("in memory, the store and its key index need at least " + mib(needed) + " of heap, but only "
+                    + mib(available) + " is available for them; compact, or " + Advice.RAISE_HEAP);
+        }
+    }
+
+    private static void requireHeapForBoth(long needed, long taken) throws MoveRefusedException {
+        long available = MemberJvm.heapBytes() / 100 * HEAP_PERCENT;
+        if (needed + taken > available) {
+            throw refused("the store needs about " + mib(needed) + " of heap in addition to the " + mib(taken)
+                    + " of the current copy, but only " + mib(available) + " is available; " + Advice.RAISE_HEAP);
         }
     }
 

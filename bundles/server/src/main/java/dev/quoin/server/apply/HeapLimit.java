@@ -127,8 +127,12 @@ public final class HeapLimit {
 
     /** Returns the heap that the state takes now, with its reserves. */
     public long usedBytes() {
+        return usedBytesWith(dependencies.engineBytes().getAsLong());
+    }
+
+    /** Returns what {@link #usedBytes} would be if the storage engine kept these bytes on the heap. */
+    public long usedBytesWith(long engine) {
         MvccStore keyValues = dependencies.keyValues().get();
-        long engine = dependencies.engineBytes().getAsLong();
         return keyValues.heapBytes()
                 + (engine == 0 ? 0 : engine + Math.min(engine, tombstoneRecordBytes(keyValues)))
                 + otherBytes()
@@ -197,11 +201,16 @@ public final class HeapLimit {
 
     /** Whether the state is within an eighth of its limit, or beyond it. A write that is {@link Verdict#FULL} implies this. */
     public boolean nearlyReached() {
-        boolean near = usedShare() >= NEARLY_REACHED;
+        boolean near = usedBytes() >= lowSpaceBytes();
         if (!near) {
             reached = false;
         }
         return near;
+    }
+
+    /** Returns the {@link #usedBytes} from which the limit is {@link #nearlyReached}. */
+    public long lowSpaceBytes() {
+        return (long) (limitBytes * NEARLY_REACHED);
     }
 
     private void warnOnce(long used) {

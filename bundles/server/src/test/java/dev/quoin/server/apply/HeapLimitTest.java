@@ -122,6 +122,21 @@ class HeapLimitTest {
         }
     }
 
+    @Test
+    void predictsWhatItCountsAfterASwitchToAnEngineOnTheHeap() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            HeapLimit limit = limit(state);
+            for (int i = 0; i < 700; i++) {
+                state.put("k" + i, "v");
+            }
+            long predicted = limit.usedBytesWith(60_000);
+            assertThat(limit.usedBytes() + 60_000).isLessThan(limit.lowSpaceBytes());
+            engineBytes = 60_000;
+            assertThat(limit.usedBytes()).isEqualTo(predicted).isGreaterThan(limit.lowSpaceBytes());
+            assertThat(limit.nearlyReached()).isTrue();
+        }
+    }
+
     private Quota quota(KeyValueState state) throws IOException {
         return new Quota(-1, () -> true, () -> 0, limit(state));
     }

@@ -17,11 +17,9 @@ public final class AutoCompaction {
     /** The active compactor; a replaced one is not run again. */
     private volatile @Nullable Compactor current;
 
-    private volatile boolean auto;
-
     // Guarded by this.
     private String givenMode = "periodic";
-    private String givenRetention = "";
+    private volatile String givenRetention = "";
     private boolean autoByDefault;
 
     public AutoCompaction(Timer ticker, Function<Retention, Compactor> compactors) {
@@ -48,7 +46,6 @@ public final class AutoCompaction {
         givenRetention = given;
         Compactor next = parsed.map(compactors).orElse(null);
         current = next;
-        auto = retention.equals(Retention.AUTO);
         if (next != null) {
             ticker.now(() -> round(next));
         }
@@ -67,9 +64,10 @@ public final class AutoCompaction {
         return current != null;
     }
 
-    /** Returns whether the retention is {@link Retention#AUTO}. */
-    boolean isAuto() {
-        return auto;
+    /** Returns whether the retention is {@link Retention#AUTO}, as it was given or as the store's default. Any thread. */
+    boolean isAuto(boolean byDefault) {
+        String given = givenRetention;
+        return given.isEmpty() ? byDefault : given.equals(Retention.AUTO);
     }
 
     private void round(Compactor compactor) {

@@ -59,6 +59,11 @@ public final class KvModule {
         growth.run();
     }
 
+    /** See {@link StoreGrowth#reusesFreedSpace}. */
+    public boolean reusesFreedSpace() {
+        return growth.reusesFreedSpace();
+    }
+
     public StoreGrowth growth() {
         return growth;
     }

@@ -62,6 +62,19 @@ public final class StoreGrowth {
         return warning;
     }
 
+    /**
+     * Returns whether the quota applies to the size in use, and its alarm ends by itself. The engines reuse freed space, so a member without an
+     * operator is spared etcd's defragmentation. Otherwise the retention {@code auto} would give up the history of a full store, and gain no
+     * room by that. Any thread.
+     */
+    boolean reusesFreedSpace() {
+        return member.options().isListed() || isAuto();
+    }
+
+    private boolean isAuto() {
+        return compaction.isAuto(member.membership().defaultRetention().isAuto());
+    }
+
     /** Call it every second while the member serves. */
     public void run() {
         warnUnlessCompacted();
@@ -70,12 +83,12 @@ public final class StoreGrowth {
             fullRuns = 0;
             return;
         }
-        if (compaction.isAuto() && member.loop().leading()) {
+        if (isAuto() && member.loop().leading()) {
             dropHistory(alarms);
         }
         for (AlarmMember alarm : alarms) {
             if (isResponsibleFor(alarm)
-                    && (member.options().isListed() || compaction.isAuto())
+                    && reusesFreedSpace()
                     && !member.alarms().temporary(alarm)
                     && member.quota().usedShare() < ROOM_SHARE) {
                 LOG.info("the store is below its quota again; disarming alarm NOSPACE");

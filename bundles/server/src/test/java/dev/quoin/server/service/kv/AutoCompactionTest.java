@@ -59,7 +59,7 @@ class AutoCompactionTest {
         assertThat(compaction.isOn()).isFalse();
         compaction.configure("periodic", "");
         compaction.defaultToAuto(true);
-        assertThat(compaction.isAuto()).isTrue();
+        assertThat(compaction.isAuto(true)).isTrue();
         assertThat(made).hasSize(1);
         compaction.defaultToAuto(false);
         assertThat(compaction.isOn()).isFalse();
