@@ -63,7 +63,7 @@ final class Services {
         pipeline = new RequestPipeline(member, authorizer);
         cluster = new ClusterModule(member, pipeline, allowed);
         automatic = new AutomaticMembership(member, pipeline, cluster, authorizer.store(), booted, listener);
-        auth = new AuthModule(member, pipeline, authorizer);
+        auth = new AuthModule(member, pipeline, authorizer, cluster::decideVersionNow);
         kv = new KvModule(member, pipeline, txns, slow);
         leases = new LeaseModule(member, pipeline);
         v2 = new V2Module(member, pipeline, traffic);

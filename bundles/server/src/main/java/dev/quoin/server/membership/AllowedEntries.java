@@ -44,18 +44,23 @@ public final class AllowedEntries {
         }
         // Members are at most one minor version apart, so none of 3.3 is still to come.
         boolean without33 = request.hasAuthUserAdd() && minor() == 0 && level.atLeast(CompatibilityLevel.V3_5);
-        int minor = without33 ? 4 : minor();
+        boolean without34 =
+                (request.hasAuthUserAdd() || request.hasAuthUserChangePassword()) && allowsPasswordHashAlone();
+        int minor = Math.max(minor(), without34 ? 5 : without33 ? 4 : 0);
         return request.getAllFields().keySet().stream().allMatch(field -> since(field, request) <= minor);
     }
 
-    /** Whether an entry may set a password by its hash alone. Until the version is decided, a member may be of 3.4. */
+    /**
+     * Whether an entry may set a password by its hash alone, for which etcd 3.4 would store an empty password. Such a member stops before it
+     * reaches the entry: at the cluster version 3.5, or at the v3 request with which a member of level 3.6 has published its attributes.
+     */
     public boolean allowsPasswordHashAlone() {
-        return minor() >= 5;
+        return minor() >= 5 || (minor() == 0 && allowsMembershipAsV3());
     }
 
-    /** Whether the cluster's version is undecided, and will allow a password's hash alone unless a member turns out to be older. */
-    public boolean expectsPasswordHashAlone() {
-        return minor() == 0 && level.atLeast(CompatibilityLevel.V3_5);
+    /** Whether the form of a password's entry depends on a cluster version that is still undecided. */
+    public boolean passwordsNeedVersion() {
+        return minor() == 0 && level.atLeast(CompatibilityLevel.V3_5) && !allowsPasswordHashAlone();
     }
 
     /** Whether raw v2 requests may be proposed: etcd 3.6 applies only two of them, and 3.7 panics on all. */

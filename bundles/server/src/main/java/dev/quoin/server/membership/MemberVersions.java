@@ -6,6 +6,7 @@ import dev.quoin.server.membership.MemberInquiry.Question;
 import dev.quoin.server.membership.MemberInquiry.Reading;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -28,11 +29,16 @@ public final class MemberVersions {
     /** The versions of all members, {@code own} for {@code self} included; empty if one of them did not answer. */
     public CompletableFuture<List<Version>> all(List<ClusterMember> members, long self, Version own) {
         long others = members.stream().filter(member -> member.id() != self).count();
-        return MemberInquiry.askOthers(members, self, member -> version(member, own))
+        return ofOthers(members, self, own)
                 .thenApply(answers -> answers.size() < others
                         ? List.of()
                         : Stream.concat(Stream.of(own), answers.values().stream())
                                 .toList());
+    }
+
+    /** The versions of the members other than {@code self} that answer, by their IDs. */
+    public CompletableFuture<Map<Long, Version>> ofOthers(List<ClusterMember> members, long self, Version own) {
+        return MemberInquiry.askOthers(members, self, member -> version(member, own));
     }
 
     private CompletableFuture<Optional<Version>> version(ClusterMember member, Version own) {

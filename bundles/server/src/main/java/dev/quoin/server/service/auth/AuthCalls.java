@@ -72,6 +72,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             Guard guard,
             Proposals proposals,
             AllowedEntries allowed,
+            Runnable decideVersion,
             ReadIndexes reads,
             Supplier<ResponseHeader> header,
             CompatibilityLevel level,
@@ -84,7 +85,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.header = header;
         this.queries = new AuthQueries(level);
         this.entries = new AuthEntries(authorizer, allowed, level);
-        this.held = new HeldPasswords(allowed::expectsPasswordHashAlone, executors);
+        this.held = new HeldPasswords(allowed::passwordsNeedVersion, decideVersion, executors);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.bcrypt = executors.pool("quoin-bcrypt", threads, PASSWORDS_WAITING_MAX);
     }

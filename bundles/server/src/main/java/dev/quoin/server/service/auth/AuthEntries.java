@@ -24,7 +24,7 @@ import java.util.List;
  * Validates a request that changes users or roles, and prepares it for the log.
  *
  * <p>While a new cluster's version is 3.0.0, a member of the version before may be still to start. Until then a password
- * {@linkplain HeldPasswords waits} from level 3.5 on, and {@code --no-password} gets {@code not capable} at level 3.4.
+ * {@linkplain HeldPasswords waits} at level 3.5, and {@code --no-password} gets {@code not capable} at level 3.4.
  */
 final class AuthEntries {
     /** Names are database keys; etcd stops on one beyond 32 KiB. */

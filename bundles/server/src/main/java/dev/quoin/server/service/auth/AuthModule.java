@@ -20,7 +20,8 @@ public final class AuthModule {
     private final AuthCalls service;
     private final LoginCalls logins;
 
-    public AuthModule(MemberContext member, RequestPipeline pipeline, Authorizer authorizer) {
+    /** @param decideVersion has a new cluster's version decided without the members that are late */
+    public AuthModule(MemberContext member, RequestPipeline pipeline, Authorizer authorizer, Runnable decideVersion) {
         this.authorizer = authorizer;
         timer = pipeline.timer();
         authorizer.withdrawals().notifyOn(timer::now);
@@ -39,6 +40,7 @@ public final class AuthModule {
                 pipeline.guard(),
                 pipeline.proposals(),
                 pipeline.entries(),
+                decideVersion,
                 pipeline.reads(),
                 member::header,
                 member.level(),

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds the requests that set a password until a new cluster has its version, for which its leader must reach every member.
+ * Holds the requests that set a password until a new cluster has its version, and asks for that version to be decided now.
  *
  * <p>No entry is right before then. One with the password would leave it readable in every WAL. One with the hash alone would give
  * the user an empty password on a member that turns out to be etcd 3.4. Any thread.
@@ -21,6 +21,7 @@ final class HeldPasswords implements AutoCloseable {
     static final long HELD_MILLIS_MAX = 30_000;
 
     private static final long TICK_MILLIS = 50;
+    private static final long DECIDE_MILLIS = 500;
 
     /** A request fails this long before its deadline, so that its client learns the reason. */
     private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -28,14 +29,18 @@ final class HeldPasswords implements AutoCloseable {
     private record Held(Reply<?> reply, Runnable proceed, long untilMillis) {}
 
     private final BooleanSupplier undecided;
+    private final Runnable decide;
     private final Repeater ticks;
 
     // Guarded by this.
     private final List<Held> held = new ArrayList<>();
     private long nowMillis;
+    private long decideAtMillis;
     private boolean closed;
 
-    HeldPasswords(BooleanSupplier undecided, MemberExecutors executors) {
+    /** @param decide is called repeatedly while a request waits, and must not block */
+    HeldPasswords(BooleanSupplier undecided, Runnable decide, MemberExecutors executors) {
+        this.decide = decide;
         this.undecided = undecided;
         this.ticks = new Repeater(executors, "quoin-held-passwords", TICK_MILLIS, this::tick);
     }
@@ -58,11 +63,19 @@ final class HeldPasswords implements AutoCloseable {
         boolean decided = !undecided.getAsBoolean();
         List<Held> due = new ArrayList<>();
         boolean more;
+        boolean asks;
         synchronized (this) {
             nowMillis += TICK_MILLIS;
             held.removeIf(one ->
                     (decided || nowMillis >= one.untilMillis || one.reply.nanosLeft() < MARGIN_NANOS) && due.add(one));
             more = !held.isEmpty();
+            asks = more && nowMillis >= decideAtMillis;
+            if (asks) {
+                decideAtMillis = nowMillis + DECIDE_MILLIS;
+            }
+        }
+        if (asks) {
+            decide.run();
         }
         for (Held one : due) {
             if (decided) {
@@ -77,7 +90,7 @@ final class HeldPasswords implements AutoCloseable {
     private static MemberException refusal() {
         return new MemberException(
                 EtcdError.Code.UNAVAILABLE,
-                "etcdserver: a new cluster takes no password until its leader has reached every member;"
+                "etcdserver: a new cluster takes no password until a majority of its members have told their versions;"
                         + " start or remove the missing members, and try again");
     }
 

@@ -98,6 +98,11 @@ public final class ClusterModule {
         versions.monitor();
     }
 
+    /** See {@link ClusterVersions#decideWithQuorum}. */
+    public void decideVersionNow() {
+        versions.decideWithQuorum(id -> member.transport().activeSince(id) != 0);
+    }
+
     /** Forgets the releases of the other members, which the metrics show. */
     public void close() {
         releases.retain(id -> false);

@@ -1,23 +1,28 @@
 package dev.quoin.server.service.cluster;
 
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.raft.RaftLoop;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The leader's version monitor. It raises the cluster version to the lowest version of all members, lowers it during a
  * downgrade, and ends the downgrade when all members run the target version. It changes nothing while a member is
- * unreachable, except that a new cluster starts at 3.0.0.
+ * unreachable, except that a new cluster starts at 3.0.0, and may {@linkplain #decideWithQuorum leave that early}.
  */
 public final class ClusterVersions {
 
@@ -30,6 +35,7 @@ public final class ClusterVersions {
     private final Proposer proposer;
     private final Predicate<Version> allowed;
     private final AtomicBoolean deciding = new AtomicBoolean();
+    private final AtomicBoolean decidingEarly = new AtomicBoolean();
     private final AtomicBoolean checking = new AtomicBoolean();
 
     /** Each method runs {@code done} when its proposal has succeeded or failed. */
@@ -66,6 +72,49 @@ public final class ClusterVersions {
             decided.ifPresent(version -> proposer.proposeVersion(version, done));
             return decided.isPresent();
         });
+    }
+
+    /**
+     * Gives a cluster at 3.0.0 the lowest version of the members that answer, if they include a quorum. A founder of a lower version that
+     * starts later stops when it reads that entry, so it applies none of those that follow. Any member may call this, because the leader may
+     * be etcd. It does not block.
+     *
+     * @param connected whether this member has a connection to another. One that has none, and has never served, is not waited for
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller tries again
+    public void decideWithQuorum(LongPredicate connected) {
+        if (!isAtInitialVersion() || !decidingEarly.compareAndSet(false, true)) {
+            return;
+        }
+        Version own = membership.versions().own().version();
+        List<ClusterMember> present = membership.members().stream()
+                .filter(member -> !member.clientUrls().isEmpty() || connected.test(member.id()))
+                .toList();
+        versions.ofOthers(present, self, own).whenComplete((answers, failure) -> {
+            Optional<Version> decided = failure == null && isAtInitialVersion()
+                    ? lowestOfQuorum(answers, own).filter(allowed)
+                    : Optional.empty();
+            decided.ifPresentOrElse(
+                    version -> proposer.proposeVersion(version, () -> decidingEarly.set(false)),
+                    () -> decidingEarly.set(false));
+        });
+    }
+
+    /** Before the leader has set 3.0.0, its entry might follow ours, and undo it. */
+    private boolean isAtInitialVersion() {
+        return membership.clusterVersion().equals(Version.LOWEST.toString());
+    }
+
+    private Optional<Version> lowestOfQuorum(Map<Long, Version> others, Version own) {
+        List<ClusterMember> voters = membership.voters();
+        long known = voters.stream()
+                .filter(voter -> voter.id() == self || others.containsKey(voter.id()))
+                .count();
+        return 2 * known > voters.size()
+                ? Stream.concat(Stream.of(own), others.values().stream())
+                        .min(Comparator.naturalOrder())
+                        .map(Version::cluster)
+                : Optional.empty();
     }
 
     /** Ends a downgrade that is complete. Called every {@code --downgrade-check-time}; does not block. */

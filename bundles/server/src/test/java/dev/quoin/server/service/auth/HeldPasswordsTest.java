@@ -11,9 +11,11 @@ import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.membership.AllowedEntries;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HeldPasswordsTest {
@@ -21,6 +23,7 @@ class HeldPasswordsTest {
 
     private final ManualExecutors time = new ManualExecutors(new ManualClock());
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).version("3.0.0");
+    private final AtomicInteger decisions = new AtomicInteger();
     private final HeldPasswords held = at(CompatibilityLevel.V3_5);
 
     @ParameterizedTest
@@ -29,6 +32,7 @@ class HeldPasswordsTest {
         FutureReply<String> early = send(held);
         time.pass(Duration.ofSeconds(5));
         assertThat(early).isNotDone();
+        assertThat(decisions).hasValueBetween(2, 11);
 
         members.version(version);
         assertThat(send(held)).isCompletedWithValue(PROPOSED);
@@ -36,9 +40,12 @@ class HeldPasswordsTest {
         assertThat(early).isCompletedWithValue(PROPOSED);
     }
 
-    @Test
-    void nothingWaitsAtALevelThatNeedsThePasswordAnyway() {
-        assertThat(send(at(CompatibilityLevel.V3_4))).isCompletedWithValue(PROPOSED);
+    @ParameterizedTest
+    @EnumSource(names = {"V3_4", "V3_6", "V3_7"})
+    void nothingWaitsAtALevelThatKnowsTheFormOfTheEntry(CompatibilityLevel level) {
+        assertThat(send(at(level))).isCompletedWithValue(PROPOSED);
+        time.pass(Duration.ofSeconds(1));
+        assertThat(decisions).hasValue(0);
     }
 
     @Test
@@ -57,7 +64,8 @@ class HeldPasswordsTest {
     }
 
     private HeldPasswords at(CompatibilityLevel level) {
-        return new HeldPasswords(new AllowedEntries(members.membership, level)::expectsPasswordHashAlone, time);
+        return new HeldPasswords(
+                new AllowedEntries(members.membership, level)::passwordsNeedVersion, decisions::incrementAndGet, time);
     }
 
     private static FutureReply<String> send(HeldPasswords to) {

@@ -211,6 +211,28 @@ class ClusterVersionsTest {
         assertThat(proposed).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.5.33, 3.5.0", "3.6.5, 3.5.0", "3.4.23, 3.4.0"})
+    void aQuorumDecidesTheFirstVersionWithoutAskingAMemberThatHasNeverStarted(String other, String decided) {
+        members.version("3.0.0");
+        announces(2, other);
+        versions.decideWithQuorum(id -> id == 2);
+        versions.decideWithQuorum(id -> id == 2);
+        assertThat(proposed).containsExactly(decided);
+        assertThat(peers.asked).containsExactly("GET http://p:2/version");
+    }
+
+    @Test
+    void nothingIsDecidedEarlyWithoutAQuorumOrAtAnotherVersionThanTheInitialOne() {
+        versions.decideWithQuorum(id -> true);
+        members.version("3.0.0");
+        versions.decideWithQuorum(id -> false);
+        members.version("3.4.0");
+        announces(3, "3.5.33");
+        versions.decideWithQuorum(id -> true);
+        assertThat(proposed).isEmpty();
+    }
+
     /** What one run of both monitors proposes. */
     private List<String> round() {
         proposed.clear();
