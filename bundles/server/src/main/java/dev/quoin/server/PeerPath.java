@@ -161,7 +161,14 @@ final class PeerPath implements AutoCloseable {
                 consensus.snapshots()::releaseLogSoon);
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
         receiver = new SnapshotReceiver(
-                databases, spare, trees, state.checks(), consensus.loop(), dependencies.executors(), fatal);
+                databases,
+                spare,
+                trees,
+                dependencies.v2stores(),
+                state.checks(),
+                consensus.loop(),
+                dependencies.executors(),
+                fatal);
         peers.connect(consensus.loop(), sender, receiver, takesMessages);
     }
 

@@ -111,6 +111,25 @@ final class StateFromLeaderTest {
         assertThat(late.get("k0")).isNull();
     }
 
+    @Test
+    void aSnapshotWithoutAV2TreeIsTakenAndOutlastsARestart() throws Exception {
+        network.dropsTrees = true;
+        startTwo();
+        compactLog();
+        WiredMember late = start("c", "3.5", "write-only", new CrashableDisk());
+        assertThat(outcome(late)).isEqualTo("serves");
+        assertThat(network.lastSnapshot).isNotNull();
+        members.remove(late);
+        late.close();
+
+        WiredMember again = start("c", "3.5", "write-only", late.disk.crashed(Crash.KEEP_UNSYNCED, new Random(1)));
+        assertThat(outcome(again)).isEqualTo("serves");
+        assertThat(again.get("k19")).isEqualTo("v199");
+        Membership leaders = members.get(0).member.state().membership();
+        assertThat(again.member.state().membership().members()).hasSize(3).isEqualTo(leaders.members());
+        assertThat(again.member.state().membership().clusterVersion()).isEqualTo(leaders.clusterVersion());
+    }
+
     private void startTwo() throws Exception {
         network.answers = request -> new PeerResponse(404, Map.of(), new byte[0]);
         start("a", "3.5", "", new CrashableDisk());

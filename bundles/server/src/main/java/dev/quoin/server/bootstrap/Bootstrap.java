@@ -6,9 +6,11 @@ import dev.quoin.api.raft.BootstrapPeer;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.FreeSpace;
@@ -26,6 +28,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -299,7 +302,7 @@ public final class Bootstrap {
      */
     private Booted openLog(StoragePlan plan, StateStore store) throws IOException, BootException {
         try {
-            return storedLog.open(plan.start(), store);
+            return openLogFrom(plan.start(), store);
         } catch (DamagedLogException e) {
             long reached = ConsistentIndex.read(store);
             if (reached < StoragePlanner.indexOf(planner.newestSnapshot())) {
@@ -312,7 +315,19 @@ public final class Bootstrap {
                         e);
             }
             repair.repair(e, store);
-            return storedLog.open(planner.newestSnapshot(), store);
+            return openLogFrom(planner.newestSnapshot(), store);
         }
+    }
+
+    private Booted openLogFrom(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
+        boolean lacksTree = MissingTree.isMissing(start);
+        Booted booted = storedLog.open(MissingTree.supplied(start, store, dependencies.v2stores()), store);
+        if (lacksTree) {
+            SafeCaller.closeOnFailure(booted.log(), () -> {
+                MissingTree.refuseAgain(booted, dependencies.rafts());
+                return booted;
+            });
+        }
+        return booted;
     }
 }

@@ -74,7 +74,8 @@ final class LogRepair {
     void repair(DamagedLogException damage, StateStore store) throws IOException, BootException {
         LOG.atError().setCause(damage).log("the log is damaged; the member tries to repair it");
         List<SnapshotMark> marks = dependencies.logs().marks(directory.wal());
-        Optional<StoredSnapshot> start = dependencies.snapshots().newestStored(directory.snap(), marks);
+        Optional<StoredSnapshot> start = MissingTree.supplied(
+                dependencies.snapshots().newestStored(directory.snap(), marks), store, dependencies.v2stores());
         SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         SnapshotMark from = new SnapshotMark(point.index(), point.term(), null);
         SalvagedLog found;

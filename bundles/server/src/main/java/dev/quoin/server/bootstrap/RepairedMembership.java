@@ -1,7 +1,6 @@
 package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.raft.ConfChangeSingle;
 import dev.quoin.api.raft.ConfState;
@@ -15,11 +14,9 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
+import dev.quoin.server.membership.StoredMembership;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -27,14 +24,10 @@ import java.util.TreeSet;
 /**
  * The membership at the backend's index, for a log that is damaged or ends before that index. It is read from the backend's
  * buckets, and refused if the log contradicts them.
- *
- * @param removed ids of removed members
- * @param version the cluster's version, or the empty string
  */
-record RepairedMembership(List<ClusterMember> members, List<Long> removed, String version, ConfState confState) {
+record RepairedMembership(StoredMembership stored) {
 
     private static final String V2_KEYS = "/1";
-    private static final byte[] FIRST = {};
 
     /**
      * Brings the v2 tree of a snapshot to the store's index, and returns the configuration there.
@@ -54,38 +47,23 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
             throw new BootException("there are keys of the v2 API, and one of them may be among the lost entries");
         }
         members.overlay(tree, position);
-        return members.confState();
+        return members.stored.confState();
     }
 
     private static RepairedMembership of(
             StateStore store, SnapshotMetadata point, List<Entry> entries, long index, Rafts rafts)
             throws IOException, BootException {
-        List<Long> removed = new ArrayList<>();
-        List<ClusterMember> members = new ArrayList<>();
+        StoredMembership stored;
         try (BackendSnapshot pinned = store.pin()) {
-            try (BackendSnapshot.Cursor cursor = pinned.scan(Bucket.MEMBERS_REMOVED, FIRST, null)) {
-                while (cursor.next()) {
-                    removed.add(id(cursor.key()));
-                }
-            }
-            try (BackendSnapshot.Cursor cursor = pinned.scan(Bucket.MEMBERS, FIRST, null)) {
-                while (cursor.next()) {
-                    if (!removed.contains(id(cursor.key()))) {
-                        members.add(MembershipJson.parse(new String(cursor.value(), StandardCharsets.UTF_8))
-                                .member());
-                    }
-                }
-            }
+            stored = StoredMembership.read(pinned);
         }
-        ConfState kept = LogRepair.configuration(ids(members, false), ids(members, true));
+        ConfState kept = stored.confState();
         ConfState logged = logged(point.confState(), entries, index, rafts);
         if (!kept.equals(logged) || point.confState().isJoint()) {
             throw new BootException("a change of membership may be among the lost entries; the log has " + logged
                     + ", the backend " + kept);
         }
-        byte[] version = store.get(Bucket.CLUSTER, "clusterVersion".getBytes(StandardCharsets.UTF_8));
-        return new RepairedMembership(
-                members, removed, version == null ? "" : new String(version, StandardCharsets.UTF_8), kept);
+        return new RepairedMembership(stored);
     }
 
     /** The configuration after the readable changes up to {@code index} are applied to {@code start}. */
@@ -118,30 +96,9 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
      * Brings the tree of an older snapshot to this membership, and to the index that it has on the other members.
      */
     private void overlay(V2Store tree, Optional<V2Position> position) throws IOException, BootException {
-        Membership before = new Membership(() -> tree);
+        stored.writeTo(tree);
+        List<ClusterMember> members = stored.members();
         try {
-            for (ClusterMember member : members) {
-                String path = "/0/members/" + MemberIds.hex(member.id());
-                setIfChanged(tree, path + "/raftAttributes", MembershipJson.raftAttributes(member));
-                // The backend has the names of --initial-cluster, the tree only what a member has published.
-                if (!member.clientUrls().isEmpty()) {
-                    String attributes = MembershipJson.attributes(member.name(), member.clientUrls());
-                    setIfChanged(tree, Membership.attributesPath(member.id()), attributes);
-                }
-            }
-            for (ClusterMember member : before.members()) {
-                if (removed.contains(member.id())) {
-                    tree.delete("/0/members/" + MemberIds.hex(member.id()), true, true);
-                }
-            }
-            for (long id : removed) {
-                if (!before.removed(id)) {
-                    setIfChanged(tree, "/0/removed_members/" + MemberIds.hex(id), "");
-                }
-            }
-            if (!version.isEmpty()) {
-                setIfChanged(tree, Membership.versionPath(), version);
-            }
             long treeIndex = position.map(V2Position::treeIndex).orElse(0L);
             // The lost entries may have changed a value several times, and each change advanced the tree's index.
             while (!members.isEmpty() && tree.index() < treeIndex) {
@@ -157,34 +114,11 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
         }
     }
 
-    private static void setIfChanged(V2Store tree, String path, String value) throws V2Exception {
-        String present;
-        try {
-            present = tree.get(path, false, false).node().value();
-        } catch (V2Exception absent) {
-            present = null;
-        }
-        if (!value.equals(present)) {
-            tree.set(path, false, value, 0, false);
-        }
-    }
-
     private static List<?> children(V2Store tree) {
         try {
             return tree.get(V2_KEYS, true, false).node().nodes();
         } catch (V2Exception e) {
             return List.of();
         }
-    }
-
-    private static List<Long> ids(List<ClusterMember> members, boolean learners) {
-        return members.stream()
-                .filter(member -> member.learner() == learners)
-                .map(ClusterMember::id)
-                .toList();
-    }
-
-    private static long id(byte[] key) {
-        return Long.parseUnsignedLong(new String(key, StandardCharsets.UTF_8), 16);
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.server.membership;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
@@ -39,7 +40,14 @@ public final class VersionState {
 
     /** The cluster version that a database holds. */
     public static Optional<Version> storedVersion(StateStore store) throws IOException {
-        byte[] stored = store.get(Bucket.CLUSTER, CLUSTER_VERSION);
+        return version(store.get(Bucket.CLUSTER, CLUSTER_VERSION));
+    }
+
+    public static Optional<Version> storedVersion(BackendSnapshot database) throws IOException {
+        return version(database.get(Bucket.CLUSTER, CLUSTER_VERSION));
+    }
+
+    private static Optional<Version> version(byte @Nullable [] stored) {
         return stored == null ? Optional.empty() : Version.parse(new String(stored, UTF_8));
     }
 
@@ -52,6 +60,11 @@ public final class VersionState {
         check(release, storedVersion(store).orElse(Version.LOWEST), storedTarget(store));
     }
 
+    /** The same for a database that has not been imported. */
+    public static void checkStored(BackendSnapshot database, EtcdRelease release) throws IOException {
+        check(release, storedVersion(database).orElse(Version.LOWEST), target(database.get(Bucket.CLUSTER, DOWNGRADE)));
+    }
+
     /** The same for a leader's snapshot. During a downgrade to this release, the entry that lowers the version may follow it. */
     public static void checkReceived(StateStore store, EtcdRelease release) throws IOException {
         if (!release.version().cluster().equals(storedTarget(store))) {
@@ -60,7 +73,10 @@ public final class VersionState {
     }
 
     private static @Nullable Version storedTarget(StateStore store) throws IOException {
-        byte[] stored = store.get(Bucket.CLUSTER, DOWNGRADE);
+        return target(store.get(Bucket.CLUSTER, DOWNGRADE));
+    }
+
+    private static @Nullable Version target(byte @Nullable [] stored) throws IOException {
         return stored == null
                 ? null
                 : Version.parse(MembershipJson.downgradeTarget(new String(stored, UTF_8)))

@@ -17,6 +17,7 @@ import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.bootstrap.StoragePlanner;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.StateFile;
+import dev.quoin.server.membership.StoredMembership;
 import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.providers.DataCheck;
 import dev.quoin.server.providers.DirectoryListing;
@@ -86,6 +87,11 @@ public final class MemberFiles {
     public Optional<String> foreignFiles(Readers readers, V2Stores trees, boolean running) throws IOException {
         return new DataCheck(directory, readers.logs(), null, readers.snapshots(), readers.images(), trees)
                 .foreignFiles(running);
+    }
+
+    /** Returns whether a snapshot has a v2 tree. One that came from etcd 3.8 has none. */
+    public static boolean hasTree(StoredSnapshot snapshot) throws IOException {
+        return !StoredMembership.lacksTree(snapshot.data());
     }
 
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */

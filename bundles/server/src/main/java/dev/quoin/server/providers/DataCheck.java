@@ -21,6 +21,7 @@ import dev.quoin.os.FileOperations;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.StoredMembership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -154,7 +155,7 @@ public record DataCheck(
         StoredSnapshot snapshot = snapshots
                 .newestStored(directory.snap(), List.of(mark))
                 .orElseThrow(() -> new LessException("the snapshot at index " + mark.index() + " cannot be read"));
-        if (withTree) {
+        if (withTree && !StoredMembership.lacksTree(snapshot.data())) {
             var tree = trees.recover(snapshot.data());
             if (new Membership(() -> tree).members().isEmpty()
                     && !snapshot.metadata().confState().voters().isEmpty()) {

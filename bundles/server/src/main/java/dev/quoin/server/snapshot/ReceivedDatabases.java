@@ -104,6 +104,11 @@ public final class ReceivedDatabases {
                 >= CheckpointSaver.SPARE_BYTES;
     }
 
+    /** Opens a complete bbolt file that has not been accepted yet. */
+    BackendSnapshot read(Path database) throws IOException {
+        return images.read(database);
+    }
+
     /** Deletes a complete database that is not going to be accepted. */
     void refuse(Path database) throws IOException {
         disk.delete(database);

@@ -1,16 +1,21 @@
 package dev.quoin.server.snapshot;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.server.concurrent.MemberExecutors;
 import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.membership.StoredMembership;
 import dev.quoin.server.raft.RaftLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +33,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     private final ReceivedDatabases databases;
     private final SpareCopies spare;
     private final SnapshotTrees trees;
+    private final V2Stores v2stores;
     private final SnapshotChecks checks;
     private final Consumer<Throwable> fatal;
     private final RaftLoop loop;
@@ -42,6 +48,7 @@ public final class SnapshotReceiver implements AutoCloseable {
             ReceivedDatabases databases,
             SpareCopies spare,
             SnapshotTrees trees,
+            V2Stores v2stores,
             SnapshotChecks checks,
             RaftLoop loop,
             MemberExecutors executors,
@@ -51,6 +58,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         this.databases = databases;
         this.spare = spare;
         this.trees = trees;
+        this.v2stores = v2stores;
         this.loop = loop;
         this.pool = executors.pool("quoin-receive-snapshot", 1, WAITING_MAX);
     }
@@ -97,9 +105,19 @@ public final class SnapshotReceiver implements AutoCloseable {
         pool.close();
     }
 
-    private void checkTree(StoredBytes tree, Path state) throws IOException {
+    /** Returns the snapshot's tree, which is made from the database if the sender has left it out. */
+    private StoredBytes checkedTree(StoredBytes sent, Path state) throws IOException {
         try {
-            checks.checkTree(tree);
+            if (!StoredMembership.lacksTree(sent)) {
+                checks.checkTree(sent);
+                return sent;
+            }
+            // The .snap file gets this tree, so a restart need not know that the snapshot had none.
+            try (BackendSnapshot database = databases.read(state)) {
+                sent.discard();
+                return trees.spool(
+                        StoredMembership.read(database).fill(v2stores.create()).snapshot());
+            }
         } catch (IOException | RuntimeException e) {
             databases.refuse(state);
             throw e;
@@ -107,10 +125,11 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     private void take(
-            Message message, Snapshot snapshot, StoredBytes tree, Path state, Consumer<@Nullable Throwable> done) {
+            Message message, Snapshot snapshot, StoredBytes sent, Path state, Consumer<@Nullable Throwable> done) {
+        AtomicReference<StoredBytes> tree = new AtomicReference<>(sent);
         boolean accepted = SafeCaller.run(
                 () -> {
-                    checkTree(tree, state);
+                    tree.set(checkedTree(sent, state));
                     spare.makeRoom(databases.bytesToInstall(state));
                     databases.accept(state, snapshot.index());
                 },
@@ -121,7 +140,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                             .addKeyValue("incoming-snapshot-index", snapshot.index())
                             .log("refused a snapshot's database: " + e.getMessage());
                     failed(e);
-                    tree.discard();
+                    Objects.requireNonNull(tree.get()).discard();
                     done.accept(e);
                     // Raft ignores a snapshot that is outdated or from an earlier term, so such a one is no reason to
                     // stop.
@@ -138,7 +157,7 @@ public final class SnapshotReceiver implements AutoCloseable {
                 .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))
                 .addKeyValue("incoming-snapshot-index", snapshot.index())
                 .log("received and saved database snapshot");
-        trees.received(snapshot.index(), tree);
+        trees.received(snapshot.index(), Objects.requireNonNull(tree.get()));
         done.accept(loop.receive(message) ? null : new IOException("too many queued messages"));
     }
 }

@@ -5,7 +5,7 @@ import dev.quoin.gocompat.flags.GoNumbers;
 import dev.quoin.gocompat.flags.Quoted;
 import java.util.Set;
 
-/** The features of etcd 3.6 and 3.7 that {@code --feature-gates} switches, and the checks that etcd makes of it. */
+/** The features of etcd 3.6 to 3.8 that {@code --feature-gates} switches, and the checks that etcd makes of it. */
 public final class FeatureGateNames {
 
     private static final Set<String> KNOWN = Set.of(
@@ -16,6 +16,7 @@ public final class FeatureGateNames {
             "InitialCorruptCheck",
             "LeaseCheckpoint",
             "LeaseCheckpointPersist",
+            "NonBlockingDefrag",
             "PriorityRequest",
             "SetMemberLocalAddr",
             "StopGRPCServiceOnDefrag",
