@@ -89,15 +89,16 @@ final class ServerLifecycle {
             MemberEvents.Observer observer)
             throws IOException, BootException {
         try {
-            EtcdRelease release = booted.release(options);
+            Booted start = new ForcedStart(options, dependencies, checkpoints).complete(booted);
+            EtcdRelease release = start.release(options);
             StateChecks checks = new StateChecks(options, release, dependencies);
-            checks.checkDirectory(booted);
+            checks.checkDirectory(start);
             observer.identified(
                     release,
-                    booted.clusterVersion()
+                    start.clusterVersion()
                             .map(version -> version.cluster().toString())
                             .orElse(""));
-            return new EtcdServer(options, dependencies, booted, release, checks, checkpoints, observer);
+            return new EtcdServer(options, dependencies, start, release, checks, checkpoints, observer);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             try (booted) {
                 throw e;

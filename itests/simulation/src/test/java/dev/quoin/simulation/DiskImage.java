@@ -11,6 +11,8 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.common.datadir.RestartRevision;
+import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.Pairs;
 import dev.quoin.rpc.etcdserverpb.Metadata;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A copy of a machine's disk, with the store that its engine keeps there. */
 record DiskImage(CrashableDisk platter, Pairs store) {
@@ -44,6 +47,7 @@ record DiskImage(CrashableDisk platter, Pairs store) {
                 .put(
                         "consistent_index".getBytes(UTF_8),
                         ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+        raiseRevision(data, members.size() == 1, clock);
         V2Store tree = new ReplicatedTrees(clock).create();
         for (ClusterMember member : members) {
             String id = MemberIds.hex(member.id());
@@ -68,5 +72,19 @@ record DiskImage(CrashableDisk platter, Pairs store) {
             disk.syncDirectory(directory);
         }
         return new DiskImage(disk, data);
+    }
+
+    private static void raiseRevision(Pairs data, boolean alone, Clock clock) {
+        byte[] compaction = StoreSchema.SCHEDULED_COMPACTION.getBytes(UTF_8);
+        long latest = Stream.concat(
+                        data.of(Bucket.KEY).keySet().stream(),
+                        Stream.ofNullable(data.of(Bucket.META).get(compaction)))
+                .mapToLong(key -> ByteBuffer.wrap(key).getLong())
+                .max()
+                .orElse(0);
+        byte[] raised = RestartRevision.key(
+                alone ? RestartRevision.alone(latest, clock.wallMillis()) : RestartRevision.agreed(latest));
+        data.of(Bucket.KEY).put(raised, new byte[0]);
+        data.of(Bucket.META).put(compaction, raised);
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** A machine's clocks, which run a little too fast or too slow and may jump: the wall clock both ways, the other ahead. */
 final class MachineClock implements Clock {
 
-    private static final long BEGINNING_MILLIS = 1_700_000_000_000L;
+    private static final long BEGINNING_MILLIS = 1_800_000_000_000L;
     private static final double MILLION = 1e6;
     private static final long DRIFT_NANOS = 1_000_000;
 

@@ -58,6 +58,7 @@ class MemberListScenariosTest extends ListScenarios {
     @ValueSource(ints = {3, 5})
     void afterAMajorityHasLostItsDisksAllWaitForTheStepThatTheyName(int size) throws IOException {
         start(size, Map.of());
+        long seen = put("seen").join().getHeader().getRevision();
         copies.pass(1_000);
         copies.machines().subList(size / 2, size).forEach(machine -> machine.loseDisk(100));
         copies.pass(2 * MINUTE);
@@ -68,6 +69,38 @@ class MemberListScenariosTest extends ListScenarios {
         copy(size - 1).disk().create(FORCE).close();
         assertAllHaveTheData();
         assertThat(copies.machines()).noneMatch(machine -> machine.disk().exists(FORCE));
+        long raised = put("after").join().getHeader().getRevision();
+        assertThat(raised).isGreaterThan(seen + 1_000_000);
+        assertThat(put(copy(size - 1), "joined").join().getHeader().getRevision())
+                .isEqualTo(raised + 1);
+    }
+
+    @Test
+    void membersThatExpectAClusterBootstrapOnlyOnceAndWhenTheyAreTold() throws IOException {
+        Path request = Path.of("/data/member/snap/bootstrap");
+        create(3);
+        Map<String, Object> flags = new HashMap<>(Copies.flags(copies.machines()));
+        flags.put("initial$_$cluster$_$state", "existing");
+        copies.machines().forEach(machine -> machine.commission(flags, 0));
+        assertThatAllWaitForTheCommand();
+
+        copy(1).touch(request);
+        copies.awaitAllVoting();
+        assertThat(put("kept")).isCompleted();
+        assertThat(copy(1).disk().exists(request)).isFalse();
+        copy(1).loseDisk(100);
+        assertAllHaveTheData();
+
+        copies.machines().forEach(machine -> machine.loseDisk(100));
+        assertThatAllWaitForTheCommand();
+    }
+
+    private void assertThatAllWaitForTheCommand() {
+        copies.pass(MINUTE);
+        for (Machine machine : copies.machines()) {
+            assertThat(machine.member()).isNull();
+            assertThat(machine.search().waitingFor()).contains("'quoin bootstrap --data-dir /data/'");
+        }
     }
 
     @Test

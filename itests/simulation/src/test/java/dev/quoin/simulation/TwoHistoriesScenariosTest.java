@@ -39,7 +39,7 @@ class TwoHistoriesScenariosTest extends ListScenarios {
         world.network().isolate(copy(0), copies.machines(), Fault.ISOLATION);
         world.invariants().suspend();
         copies.pass(30_000);
-        put(copy(1), "second").join();
+        long revision = put(copy(1), "second").join().getHeader().getRevision();
         if (bothWrite) {
             put(copy(0), "first").join();
         }
@@ -51,7 +51,7 @@ class TwoHistoriesScenariosTest extends ListScenarios {
                             "another cluster than that of m2",
                             "m1 at http://m1:2380 with cluster ID",
                             "m2 at http://m2:2380 with cluster ID",
-                            "and revision 3",
+                            "and revision " + revision,
                             "'echo given-up > /data/member/snap/departure'");
             assertThat(copies.machines()).noneMatch(OperatedCopies::serves);
             assertThat(first().holds("first")).isTrue();
@@ -253,6 +253,7 @@ class TwoHistoriesScenariosTest extends ListScenarios {
         DiskImage snapshot = copy(0).copyDisk();
         for (Machine machine : copies.machines()) {
             restore(machine, snapshot, machine.name() + "=" + machine.peerUrl());
+            runFor(10, () -> false);
         }
         runFor(30_000, () -> false);
 

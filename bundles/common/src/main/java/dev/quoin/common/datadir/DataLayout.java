@@ -65,6 +65,9 @@ public final class DataLayout {
     /** Says that the member's log contradicts its cluster's. */
     public static final String OTHER_HISTORY = "other-history";
 
+    /** The empty file by which an operator lets a member of {@code --members} bootstrap. It lasts no longer than {@link #NEW_ID}. */
+    public static final String BOOTSTRAP_REQUEST = "bootstrap";
+
     public static final String KEPT_INDEX = "index";
     public static final String STATE = "state";
     public static final String PROVIDERS = "providers";

@@ -104,7 +104,7 @@ final class Advice {
         return Obstacle.CALLED.with(sides(callers), path(newest, DataLayout.FORCE_REQUEST), names(List.of(newest)));
     }
 
-    private static PeerState newest(List<PeerState> members) {
+    static PeerState newest(List<PeerState> members) {
         return Collections.max(
                 members,
                 Comparator.comparingLong(PeerState::revision)
@@ -159,5 +159,9 @@ final class Advice {
         String request = member.details().forceRequest();
         String directory = request.substring(0, Math.max(0, request.length() - DataLayout.FORCE_REQUEST.length()));
         return ShellWords.quote(PeerSurvey.oneLine(directory + file));
+    }
+
+    static String directory(PeerState member) {
+        return path(member, "");
     }
 }

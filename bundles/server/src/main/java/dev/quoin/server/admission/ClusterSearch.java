@@ -15,6 +15,7 @@ import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
 import dev.quoin.server.membership.WaitLog;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -97,12 +98,21 @@ public final class ClusterSearch {
     public Optional<ListedPlace> decide(List<PeerSurvey.Answer> answers) throws IOException, BootException {
         boolean hasSetAside = dependencies.disk().list(options.directory().root()).stream()
                 .anyMatch(name -> name.equals(DataLayout.SET_ASIDE) || name.startsWith(ObsoleteData.GIVEN_UP));
-        Set<Fact> facts = hasSetAside ? Set.of(Fact.HAS_SET_ASIDE) : Set.of();
+        Set<Fact> facts = EnumSet.noneOf(Fact.class);
+        if (hasSetAside) {
+            facts.add(Fact.HAS_SET_ASIDE);
+        }
+        if (options.initialClusterState().equals("existing")) {
+            facts.add(Fact.EXPECTS_CLUSTER);
+        }
+        state = state(state.id(), state.clusterId());
         View view = new View(
                 View.Mode.LIST, state, facts, answers, id -> View.Link.NONE, List.of(), callers.states(), null);
         tokenIsNeeded = ClusterToken.isNeededBy(answers, state.token());
         rounds++;
         if (!view.states(PeerState::hasData).isEmpty()) {
+            // The cluster exists, so the request must not count if that loses its data later.
+            files.deleteBootstrapRequest();
             state = state(state.id(), 0);
         }
         Step step = Planner.next(view);
@@ -160,6 +170,7 @@ public final class ClusterSearch {
                 Removal.NONE,
                 PeerState.Details.withoutData(
                         options.listedUrls(),
-                        options.directory().forceRequest().toAbsolutePath().toString()));
+                        options.directory().forceRequest().toAbsolutePath().toString(),
+                        files.hasBootstrapRequest()));
     }
 }

@@ -91,24 +91,31 @@ final class Histories {
         }
         Fork won = winner.forkFrom(loser);
         Fork lost = loser.forkFrom(winner);
-        WriteCounters writes = loser.details().writes();
         if (lost == null) {
             return won != null && forcePrevails(winner, won, loser);
-        } else if (!writes.equals(lost.writes())) {
+        }
+        WriteCounters writes = loser.writesSince(lost);
+        if (!writes.equals(lost.writes())) {
             return false;
         } else if (won == null) {
             // The loser was forced, but those that it left behind have a quorum.
             return lost.leftBehind().contains(winner.id())
                     && winner.leader() != 0
-                    && winner.revision() >= loser.revision();
+                    && winner.revision() >= writes.revision();
         } else if (!lost.isSiblingOf(won) || !won.writes().isAtLeast(writes)) {
             return false;
-        } else if (!writes.isAtLeast(winner.details().writes())) {
+        } else if (!writes.isAtLeast(winner.writesSince(won))) {
             return true;
         }
         int size = loser.listed().size();
         boolean hasMajority = 2 * winner.members().size() > size;
-        return hasMajority == 2 * loser.members().size() > size ? won.id() < lost.id() : hasMajority;
+        if (hasMajority != 2 * loser.members().size() > size) {
+            return hasMajority;
+        }
+        // Clients of the loser may have seen its revision.
+        return won.firstRevision() == lost.firstRevision()
+                ? won.id() < lost.id()
+                : won.firstRevision() > lost.firstRevision();
     }
 
     /** H2. A quorum that serves has gone on, even without a write: its clients renew leases that have expired on the forced member. */
@@ -122,7 +129,7 @@ final class Histories {
     }
 
     private static boolean tookWrites(PeerState member, Fork fork) {
-        return !fork.writes().isAtLeast(member.details().writes());
+        return !fork.writes().isAtLeast(member.writesSince(fork));
     }
 
     /**

@@ -13,6 +13,9 @@ enum Obstacle {
             "its --members lacks members that have data and list it: {0}. So it has probably lost its disk, and begins no"
                     + " second cluster. Restart it with their --members. If their cluster has lost its quorum, also run"
                     + " 'touch {1}' on {2}, which has the newest data. To begin an empty cluster, stop them, and restart this member"),
+    NO_BOOTSTRAP("no listed member has data, and with --initial-cluster-state=existing they bootstrap no cluster by"
+            + " themselves. If the cluster has had data, stop the members, and bring back their disks or restore a backup."
+            + " For a new, empty cluster, run 'quoin bootstrap --data-dir {0}' on {1}"),
     NO_CONSENT("a new cluster lacks the consent of {0}; check that all have the same --members, and reach each other"),
     TWO_HISTORIES("the listed members belong to different clusters: {0}. Their pages /readyz say how to choose one"),
     NO_QUORUM_LISTED("this member's --members does not name a quorum of the cluster of {0}, so that may be another"
@@ -20,7 +23,10 @@ enum Obstacle {
     NOBODY_ADMITS("no voting member with --members admits others; see their pages /readyz"),
     LOST_QUORUM(
             "the cluster has no leader, and {0}. If a majority of the voters is gone for good, run 'touch {1}' on {2},"
-                    + " which has the newest data of the running members ({3}); writes that it has not received are lost"),
+                    + " which has the newest data of the running members ({3}); writes that it has not received are lost."
+                    + " Force only one member: if another one names a different member, first let the two reach each other"),
+    ELECTION(
+            "its cluster has no leader yet, although a majority of the voters are running; see the pages /readyz of {0}"),
     NOT_ASKED("it is asking the listed members that its cluster lacks"),
     NOT_CAUGHT_UP("it has not caught up with a leader"),
     NOT_REACHED("no other member connects to {0}"),

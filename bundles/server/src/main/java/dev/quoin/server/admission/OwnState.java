@@ -1,11 +1,17 @@
 package dev.quoin.server.admission;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KeyRange;
+import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.common.admission.Silences;
+import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.server.admission.PeerSurvey.Answer;
 import dev.quoin.server.admission.View.Fact;
 import dev.quoin.server.admission.View.Link;
@@ -29,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a running member's {@link PeerState} and its {@link View}, and holds what it remembers for them. Any thread. */
 final class OwnState {
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
     private static final String V2_AUTH_ENABLED = "/2/enabled";
 
     private final MemberContext member;
@@ -76,13 +84,30 @@ final class OwnState {
     }
 
     /** Members that were restored as one cluster have one history. Copies that were each restored as a cluster of one do not. */
-    private Fork restoreFork() {
+    private Fork restoreFork() throws IOException {
         WriteCounters writes = writes();
-        long checksum = member.keyValues().runningHash().liveHigh();
+        long revision = writes.revision();
         boolean alone = member.membership().members().size() == 1;
-        long id = alone ? member.dependencies().random().nextLong() : checksum + writes.revision();
+        long id = alone
+                ? member.dependencies().random().nextLong()
+                : member.keyValues().runningHash().liveHigh() + revision;
         LogPosition end = member.loop().logEnd();
-        return new Fork(id, member.id(), end.term(), end.index(), writes, checksum, List.of());
+        WriteCounters before = writes.lessRevisions(revision);
+        return new Fork(id, member.id(), end.term(), end.index(), before, revision, checksumOfKeys(), List.of());
+    }
+
+    /** The store's running checksum also covers the record that has raised the revision, which differs between two restores of a snapshot. */
+    private long checksumOfKeys() throws IOException {
+        CRC32C checksum = new CRC32C();
+        try (KeyRange all = member.keyValues().openRange(FIRST_KEY, ByteString.EMPTY, 0)) {
+            KeyRange.Cursor keys = all.cursor(RangeContent.KEYS);
+            for (KeyValue key = keys.next(); key != null; key = keys.next()) {
+                checksum.update(key.toByteArray());
+            }
+            return all.count() << Integer.SIZE | checksum.getValue();
+        } catch (CompactedException | FutureRevisionException e) {
+            throw new IOException("cannot read the restored keys", e);
+        }
     }
 
     Mode mode() {
@@ -172,7 +197,7 @@ final class OwnState {
                         listed,
                         options.directory().forceRequest().toAbsolutePath().toString(),
                         has(Fact.HAS_SERVED),
-                        true));
+                        false));
     }
 
     /** A learner holds no election, so Raft lets it name a leader that has long been gone. */

@@ -65,7 +65,7 @@ public record PeerState(
      * @param listed its {@code --members}
      * @param forceRequest the path of the file that forces it
      * @param served whether it has served clients since its start
-     * @param takesMoreLearners true for every member with data; release 1.5.0 reads it before it adds a learner beyond the limit
+     * @param mayBootstrap whether it has no data, and an operator has run {@code quoin bootstrap} for it
      */
     public record Details(
             long logTerm,
@@ -77,16 +77,16 @@ public record PeerState(
             Map<String, String> listed,
             String forceRequest,
             boolean served,
-            boolean takesMoreLearners) {
+            boolean mayBootstrap) {
         public Details {
             Stream.of(writes, forceRequest).forEach(Objects::requireNonNull);
             forks = List.copyOf(forks);
             listed = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(listed)));
         }
 
-        static Details withoutData(Map<String, String> listed, String forceRequest) {
+        static Details withoutData(Map<String, String> listed, String forceRequest, boolean mayBootstrap) {
             return new Details(
-                    -1, -1, false, false, WriteCounters.UNKNOWN, List.of(), listed, forceRequest, false, false);
+                    -1, -1, false, false, WriteCounters.UNKNOWN, List.of(), listed, forceRequest, false, mayBootstrap);
         }
 
         boolean logIsAfter(long term, long index) {
@@ -213,6 +213,15 @@ public record PeerState(
                 .filter(fork -> !theirs.contains(fork.id()))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns its counters as they would be if one of its forks, and the later ones, had not raised the revision. */
+    WriteCounters writesSince(Fork first) {
+        long raised = details.forks().stream()
+                .dropWhile(fork -> fork.id() != first.id())
+                .mapToLong(Fork::raisedBy)
+                .sum();
+        return details.writes().lessRevisions(raised);
     }
 
     boolean hasLeftBehind(PeerState other) {

@@ -187,7 +187,8 @@ final class Planner {
         PeerState own = view.own();
         ClusterMember entry = own.member(own.id());
         boolean isMinority = 2 * own.voters().size() <= own.listed().size();
-        List<String> losses = own.leader() == 0 && view.mode() == Mode.LIST ? losses(view) : List.of();
+        List<String> losses =
+                own.leader() == 0 && view.mode() == Mode.LIST && !view.mayElect(own) ? losses(view) : List.of();
         Optional<Step> move = Addresses.update(view);
         if (isMinority && own.isCaughtUp() && !view.has(Fact.ASKED_SINCE_CAUGHT_UP)) {
             return Obstacle.NOT_ASKED.with();
@@ -207,10 +208,11 @@ final class Planner {
         return own.leads() && own.admits() ? VoteRules.removal(view).orElse(new Step.Serve()) : new Step.Serve();
     }
 
-    /** A voter may be gone for good if an empty member has its place, or if it is silent and not listed. */
+    /** A voter may be gone for good if an empty member with another ID has its place, or if it is silent and not listed. */
     private static List<String> losses(View view) {
         List<String> losses = new ArrayList<>();
-        view.states(other -> !other.hasData()).forEach(empty -> losses.add("there is no data on " + empty.name()));
+        view.states(other -> !other.hasData() && view.own().member(other.id()) == null)
+                .forEach(empty -> losses.add("there is no data on " + empty.name()));
         view.voters(voter ->
                         !view.hears(voter) && VoteRules.drops(view, view.own().self(), voter))
                 .forEach(voter -> losses.add(voter.describe() + " is silent and not listed"));

@@ -23,6 +23,9 @@ import java.util.Optional;
  * proposes the cluster of their IDs, and bootstraps it once all propose the same. A proposal only ever changes to newer disks, and no longer
  * changes once its member has decided. So two members cannot bootstrap different clusters, even if a disk is lost meanwhile. A member that
  * has missed the agreement finds its ID among the founders that the others report.
+ *
+ * <p>Members that have lost all their disks look like new ones. So a member with {@code --initial-cluster-state=existing} proposes nothing
+ * unless an operator has let one of the members bootstrap.
  */
 final class SearchRules {
     private SearchRules() {}
@@ -57,6 +60,9 @@ final class SearchRules {
         List<PeerState> callers = view.callers().stream()
                 .filter(caller -> caller.hasVoterAt(own.self().peerUrls()) || caller.wasForced())
                 .toList();
+        boolean mayBootstrap = !view.has(Fact.EXPECTS_CLUSTER)
+                || own.details().mayBootstrap()
+                || !view.states(other -> other.details().mayBootstrap()).isEmpty();
         if (!silent.isEmpty()) {
             return Obstacle.LISTED_MEMBER_SILENT.with(String.join("; ", silent));
         } else if (!callers.isEmpty()) {
@@ -64,6 +70,8 @@ final class SearchRules {
         } else if (view.has(Fact.HAS_SET_ASIDE)) {
             return Obstacle.DATA_SET_ASIDE.with(
                     Advice.path(own, DataLayout.SET_ASIDE), Advice.path(own, ObsoleteData.GIVEN_UP) + "*");
+        } else if (!mayBootstrap) {
+            return Obstacle.NO_BOOTSTRAP.with(Advice.directory(own), own.name());
         }
         founders.sort(Comparator.comparing(ClusterMember::id, Long::compareUnsigned));
         long clusterId = MemberIds.listedCluster(founders);
@@ -106,7 +114,9 @@ final class SearchRules {
             return new Step.Begin(
                     new ListedPlace(id, found, founds, best.details().forks()));
         } else if (running.stream().allMatch(other -> other.leader() == 0)) {
-            return Advice.lostQuorum(running, "this member has no data");
+            return view.mayElect(Advice.newest(running))
+                    ? Obstacle.ELECTION.with(Advice.names(running))
+                    : Advice.lostQuorum(running, "this member has no data");
         } else if (2
                         * best.voters().stream()
                                 .filter(voter -> names(view, voter))

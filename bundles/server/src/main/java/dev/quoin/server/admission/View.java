@@ -67,6 +67,8 @@ record View(
         LEAVING,
         HAS_JOIN_REPLACE,
         HAS_SET_ASIDE,
+        /** It has {@code --initial-cluster-state=existing}, and so bootstraps no cluster by itself. */
+        EXPECTS_CLUSTER,
         FORCE_REQUESTED,
         NOTHING_APPLIED,
         /** A linearizable read has just failed. */
@@ -199,6 +201,23 @@ record View(
                 || (!member.learner() && link(member).connected())
                 || !states(other -> other.id() == member.id()).isEmpty()
                 || answers(member, Kind.STARTING);
+    }
+
+    /**
+     * Returns whether a majority of the voters that a member knows are running, so that they need no help to elect a leader. A founder counts before
+     * it has opened its log. A member that knows no voter yet cannot tell that any is lost.
+     */
+    boolean mayElect(PeerState member) {
+        long running = member.voters().stream()
+                .filter(voter -> voter.id() == own.id()
+                        || link(voter).connected()
+                        || answers(voter, Kind.STARTING)
+                        || !states(other -> other.id() == voter.id()
+                                        && !member.hasLeftBehind(other)
+                                        && !other.hasLeftBehind(member))
+                                .isEmpty())
+                .count();
+        return member.voters().isEmpty() || 2 * running > member.voters().size();
     }
 
     /** Returns the members with another history. One that would not give way still counts while it is silent. */

@@ -17,13 +17,14 @@
  * N1  another process with its name answers at its listed URL         wait
  * N2  no answer has data, and a listed member is silent               wait
  * N3  no answer has data, but its former follower calls, or it has    wait
- *     set aside or given up data
+ *     set aside or given up data, or it expects a cluster and nobody
+ *     was told to bootstrap
  * N4  all report that they have no data                               propose a cluster; begin when all propose the same
  * N5  the answers have two histories, and neither is the chosen one   wait
  * N6  its ID has served before, or was removed                        draw another ID
  * N7  the cluster's version is above its own                          refuse to start
  * N8  the cluster has its ID                                          begin
- * N9  the cluster has no leader                                       wait, and name the member to force
+ * N9  the cluster has no leader                                       wait; name the member to force unless a majority of the voters run
  * N10 its list names no quorum of the cluster                         wait
  * N11 otherwise                                                       ask to join
  *
@@ -42,7 +43,8 @@
  *     or it votes alone, has no write, and its former follower calls
  * D11 there is another history, and its own lacks a listed majority   stand apart; after a force, go on admitting
  * D12 its voters are no majority of the list, and it has not asked    ask before it serves
- * D13 it has no leader, and a voter may be gone for good              wait, and name the member to force
+ * D13 it has no leader, no majority of the voters run, and one may    wait, and name the member to force
+ *     be gone for good
  * D14 the cluster has it at another URL                               announce its URL, once another member reaches it there
  * D15 it has not caught up, or nobody connects to it                  wait
  * D16 it is a learner that the voters' lists deny a vote              serve without a vote
@@ -65,7 +67,7 @@
  * No voter is removed unless the others are a connected quorum.
  * With --join, the newcomer itself follows V2, V4 and V7 (RemovalRules). --join-replace stands for the majority's list, and needs 5 s of silence.
  *
- * Whether another history prevails over a member's own, for D10 (Histories). A history begins with a force or a restore
+ * Whether another history prevails over a member's own, for D10 (Histories). A history begins with a force or a restore, whose raise of the revision is no write
  * H1  the other side does not list the member's name and URL          no
  * H2  only the other side has begun anew                              yes if it was forced with all that the member has, left the member behind, and
  *                                                                     the member has no leader, or has not served while the other side took writes
@@ -74,7 +76,7 @@
  * H5  they began from different data, or the other side from less     no
  * H6  the other side has taken a write since                          yes
  * H7  only one side has a majority of the list                        yes if that is the other side
- * H8  otherwise                                                       yes if the other history has the lower ID
+ * H8  otherwise                                                       yes if the other history began at the higher revision, or else has the lower ID
  * </pre>
  */
 @NullMarked

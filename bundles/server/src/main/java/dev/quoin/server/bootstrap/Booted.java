@@ -78,6 +78,25 @@ public record Booted(
                 keyValues);
     }
 
+    /** The same log, store and tree, after they have been brought to a snapshot beyond the end of the log. */
+    public Booted continuedFrom(SnapshotMetadata newest, HardState committing) {
+        return new Booted(
+                memberId,
+                clusterId,
+                initialPeers,
+                committing,
+                newest,
+                List.of(),
+                log,
+                store,
+                tree,
+                acknowledged,
+                migrations,
+                stateFile,
+                remote,
+                null);
+    }
+
     /** Closes all that was opened, even if one part fails to close. It is called only if no member takes these parts over. */
     @Override
     public void close() throws IOException {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a member the only one of its cluster: {@code --force-new-cluster}. Entries that remove all other members are appended
- * and marked as committed.
+ * and marked as committed. {@code ForcedStart} then raises the revision.
  *
  * @param entries the resulting log after the snapshot
  */
@@ -77,6 +77,10 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
         }
         ConfState before = RepairedMembership.logged(start, entries, Long.MAX_VALUE, rafts);
         List<Entry> appended = changes(self, before, removal, hardState, rafts);
+        if (appended.isEmpty() && entries.size() < logged.size()) {
+            // Only a later entry discards those in the WAL.
+            appended = List.of(Entry.empty(hardState.term(), hardState.commit() + 1));
+        }
         long commit = hardState.commit() + appended.size();
         LOG.atInfo().addKeyValue("commit-index", commit).log("forcing restart member");
         HardState forced = new HardState(hardState.term(), hardState.vote(), commit);

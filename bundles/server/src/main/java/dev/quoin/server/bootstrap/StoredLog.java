@@ -21,6 +21,7 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberState;
 import dev.quoin.server.config.MembershipFiles;
+import dev.quoin.server.config.MembershipFiles.AcceptedForce;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Fork;
@@ -106,10 +107,11 @@ final class StoredLog {
         }
         LogPosition end = end(snapshot, entries);
         HardState hardState = AppliedCommit.raised(content.hardState(), end.index(), applied, rebuiltTo(applied));
-        Optional<MembershipFiles.AcceptedForce> accepted = options.isListed() ? files.forced() : Optional.empty();
-        long appliedBeforeForce = Math.min(
-                end.index(),
-                accepted.map(MembershipFiles.AcceptedForce::applied).orElse(0L));
+        boolean isAlone = ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
+                .equals(Set.of(metadata.getNodeID()));
+        Optional<AcceptedForce> accepted = acceptedForce(isAlone);
+        long appliedBeforeForce =
+                Math.min(end.index(), accepted.map(AcceptedForce::applied).orElse(0L));
         if (appliedBeforeForce > hardState.commit()) {
             hardState = new HardState(hardState.term(), hardState.vote(), appliedBeforeForce);
         }
@@ -119,10 +121,11 @@ final class StoredLog {
             log.save(hardState, List.of());
         }
         ForceFlag flag = new ForceFlag(options, files);
-        boolean isAlone = ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
-                .equals(Set.of(metadata.getNodeID()));
-        boolean force = options.isListed() ? accepted.isPresent() : flag.counts(isAlone);
+        boolean force = accepted.isPresent() || (!options.isListed() && flag.counts(isAlone));
+        // An interrupted force may have brought the store to its snapshot, which the log does not have yet.
+        boolean isAhead = applied > accepted.map(AcceptedForce::snapshotIndex).orElse(0L);
         if (hasRaftState
+                && isAhead
                 && (force
                         ? applied > hardState.commit()
                         : applied > end.index() && isOnlyVoter(metadata, snapshot, entries))) {
@@ -132,6 +135,7 @@ final class StoredLog {
             end = end(snapshot, entries);
         }
         if (force) {
+            files.setForced(accepted.orElse(AcceptedForce.UNKNOWN));
             HardState kept = ForcedCluster.keepingReceived(hardState, entries);
             ForcedCluster forced = force(metadata.getNodeID(), snapshot, kept, entries, log);
             entries = forced.entries();
@@ -150,7 +154,7 @@ final class StoredLog {
                 .log("restarting local member");
         migrations.committedAtStart(hardState.commit());
         MemberState state = stateFile.read();
-        if (hasRaftState && applied > end.index()) {
+        if (hasRaftState && isAhead && applied > end.index()) {
             // Count the applied entries that the log lacks as lost: they were committed, and the leader may have
             // recorded
             // this member's acknowledgement. The position is not stored, because each start derives it again.
@@ -173,6 +177,14 @@ final class StoredLog {
                 null);
     }
 
+    /** Returns the force that this start has to complete. One by the flag is forgotten unless its removals have reached the log. */
+    private Optional<AcceptedForce> acceptedForce(boolean isAlone) throws IOException {
+        if (!options.isListed() && !isAlone) {
+            files.clearForced();
+        }
+        return files.forced();
+    }
+
     private ForcedCluster force(
             long self, SnapshotMetadata snapshot, HardState hardState, List<Entry> entries, WriteAheadLog log)
             throws IOException {
@@ -186,7 +198,6 @@ final class StoredLog {
         stateFile.update(MemberState::withoutLostEntries);
         files.setJoining(List.of());
         files.clearOtherHistory();
-        files.clearForced();
         return forced;
     }
 
@@ -205,7 +216,14 @@ final class StoredLog {
             LogPosition end = end(snapshot, entries);
             WriteCounters writes = files.forced().orElseThrow().writes();
             forks.add(new Fork(
-                    dependencies.random().nextLong(), self, end.term(), end.index(), writes, 0, List.copyOf(others)));
+                    dependencies.random().nextLong(),
+                    self,
+                    end.term(),
+                    end.index(),
+                    writes,
+                    0,
+                    0,
+                    List.copyOf(others)));
             files.setForks(forks);
         }
     }

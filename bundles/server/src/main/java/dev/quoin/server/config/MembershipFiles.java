@@ -1,5 +1,6 @@
 package dev.quoin.server.config;
 
+import static dev.quoin.common.datadir.DataLayout.BOOTSTRAP_REQUEST;
 import static dev.quoin.common.datadir.DataLayout.DEPARTURE;
 import static dev.quoin.common.datadir.DataLayout.FORCED;
 import static dev.quoin.common.datadir.DataLayout.FORCE_USED;
@@ -52,10 +53,27 @@ public final class MembershipFiles {
         OBSOLETE
     }
 
-    /** What a member had applied when it was forced. A crash can leave its store and its commit index behind that. */
-    public record AcceptedForce(long applied, WriteCounters writes) {
+    /**
+     * A force that is not complete yet.
+     *
+     * @param applied what the member had applied when it was forced. A crash can leave its store and its commit index behind that
+     * @param snapshotIndex the index of the snapshot with the raised revision, or 0 while the store is still that of the log
+     * @param revisionBefore the revision at the end of the log, or 0 while it has not been raised
+     */
+    public record AcceptedForce(long applied, WriteCounters writes, long snapshotIndex, long revisionBefore) {
+        /** The force of a member that was not running. */
+        public static final AcceptedForce UNKNOWN = new AcceptedForce(0, WriteCounters.UNKNOWN, 0, 0);
+
         public AcceptedForce {
             Objects.requireNonNull(writes);
+        }
+
+        public AcceptedForce withSnapshotIndex(long index) {
+            return new AcceptedForce(applied, writes, index, revisionBefore);
+        }
+
+        public AcceptedForce withRevisionBefore(long revision) {
+            return new AcceptedForce(applied, writes, snapshotIndex, revision);
         }
     }
 
@@ -80,12 +98,26 @@ public final class MembershipFiles {
     }
 
     public void setNewId(long id, String name) throws IOException {
+        deleteBootstrapRequest();
         files.set(NEW_ID, MemberIds.hex(id) + " " + name + "\n");
     }
 
     /** Call it before the member sends a message, so that the ID is lost together with the log. */
     public void deleteNewId() throws IOException {
+        deleteBootstrapRequest();
         files.set(NEW_ID, null);
+    }
+
+    /** Returns whether an operator has let the member with the {@link #newId} bootstrap a cluster. */
+    public boolean hasBootstrapRequest() {
+        return files.disk().exists(files.path(BOOTSTRAP_REQUEST));
+    }
+
+    public void deleteBootstrapRequest() throws IOException {
+        if (hasBootstrapRequest()) {
+            files.disk().delete(files.path(BOOTSTRAP_REQUEST));
+            files.disk().syncDirectory(files.directory().snap());
+        }
     }
 
     /** Returns the members with which this one has bootstrapped the given cluster from {@code --members}, or none. */
@@ -171,16 +203,20 @@ public final class MembershipFiles {
         files.disk().syncDirectory(files.directory().root());
     }
 
-    /** Returns the {@link DataDirectory#forceRequest} that the member has accepted, and that its next start carries out. */
+    /** Returns the force that the member has accepted or begun, and that its next start completes. */
     public Optional<AcceptedForce> forced() throws IOException {
         // An older directory may have the file empty.
         return Optional.ofNullable(files.text(FORCED))
-                .map(text -> parse(text, AcceptedForce.class).orElse(new AcceptedForce(0, WriteCounters.UNKNOWN)));
+                .map(text -> parse(text, AcceptedForce.class).orElse(AcceptedForce.UNKNOWN));
     }
 
     public void acceptForce(long applied, WriteCounters writes) throws IOException {
-        files.set(FORCED, GSON.toJson(new AcceptedForce(applied, writes)) + "\n");
+        setForced(new AcceptedForce(applied, writes, 0, 0));
         deleteForceRequest();
+    }
+
+    public void setForced(AcceptedForce force) throws IOException {
+        files.set(FORCED, GSON.toJson(force) + "\n");
     }
 
     public void clearForced() throws IOException {
@@ -225,7 +261,7 @@ public final class MembershipFiles {
 
     /** For a directory that goes back to etcd, which would leave these files outdated. */
     void deleteHistory() throws IOException {
-        for (String name : List.of(FOUNDERS, JOINING, FORCE_USED, FORKS, LISTED_AS, OTHER_HISTORY)) {
+        for (String name : List.of(FOUNDERS, JOINING, FORCED, FORCE_USED, FORKS, LISTED_AS, OTHER_HISTORY)) {
             files.set(name, null);
         }
     }

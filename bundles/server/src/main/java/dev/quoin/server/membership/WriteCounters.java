@@ -13,6 +13,10 @@ public record WriteCounters(long revision, long authRevision, long v2Index) {
     /** The counters of a new cluster. */
     public static final WriteCounters NEW = new WriteCounters(1, 1, 0);
 
+    public WriteCounters lessRevisions(long revisions) {
+        return new WriteCounters(revision - revisions, authRevision, v2Index);
+    }
+
     public boolean isAtLeast(WriteCounters other) {
         return revision >= other.revision && authRevision >= other.authRevision && v2Index >= other.v2Index;
     }

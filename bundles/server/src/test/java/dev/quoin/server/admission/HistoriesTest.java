@@ -33,6 +33,20 @@ class HistoriesTest {
     }
 
     @Test
+    void h8ARaisedRevisionIsNoWriteAndTheHigherOnePrevails() {
+        m1.alone(restore(1, 5)).raisedBy(1_000);
+        assertThat(relate(m1, m2.alone(restore(2, 5)).raisedBy(2_000))).isEqualTo(Relation.SUPERSEDED);
+        assertThat(relate(m1.at(1_011), m2)).isEqualTo(Relation.SUPERSEDES);
+    }
+
+    @Test
+    void h2AndH4TheRaiseOfAForceIsNoWrite() {
+        m2.leader = id(3);
+        assertThat(relate(m1.forced().raisedBy(1_000), m2)).isEqualTo(Relation.SUPERSEDED);
+        assertThat(relate(m1, m3.leaderless().at(11))).isEqualTo(Relation.DIFFERENT);
+    }
+
+    @Test
     void h5CopiesOfDifferentSnapshotsKeepTheirData() {
         assertThat(relate(m2.alone(restore(2, 5)), m1.alone(restore(1, 6)))).isEqualTo(Relation.DIFFERENT);
     }

@@ -43,6 +43,7 @@ final class Node {
     boolean appliedAll = true;
     boolean caughtUp = true;
     boolean served = true;
+    boolean mayBootstrap;
     WriteCounters writes = AT_FORK;
     List<Fork> forks = List.of();
     Map<String, String> listed = list(1, 2, 3);
@@ -89,7 +90,7 @@ final class Node {
     }
 
     static Fork restore(long id, long checksum) {
-        return new Fork(id, 1, 1, 1, AT_FORK, checksum, List.of());
+        return new Fork(id, 1, 1, 1, AT_FORK, 0, checksum, List.of());
     }
 
     /** It has lost its disk, and drawn a new ID. */
@@ -116,7 +117,15 @@ final class Node {
                 .map(ClusterMember::id)
                 .filter(other -> other != id)
                 .toList();
-        return alone(new Fork(id, id, 2, 20, AT_FORK, 0, others));
+        return alone(new Fork(id, id, 2, 20, AT_FORK, 0, 0, others));
+    }
+
+    /** Its last fork has raised the revision. */
+    Node raisedBy(long revisions) {
+        List<Fork> all = new ArrayList<>(forks);
+        all.add(all.remove(all.size() - 1).withRaisedBy(revisions));
+        forks = all;
+        return at(writes.revision() + revisions);
     }
 
     Node leaderless() {
@@ -161,7 +170,7 @@ final class Node {
                 founders,
                 removal,
                 new PeerState.Details(
-                        2, logIndex, appliedAll, caughtUp, writes, forks, listed, forceRequest, served, true));
+                        2, logIndex, appliedAll, caughtUp, writes, forks, listed, forceRequest, served, mayBootstrap));
     }
 
     /** These processes answer at their URLs, and those that have data and the right IDs are connected. All others are silent. */

@@ -32,7 +32,7 @@ class PeerStateTest {
             List.of(),
             List.of(),
             Removal.REPLACED,
-            PeerState.Details.withoutData(Map.of(), "f"));
+            PeerState.Details.withoutData(Map.of(), "f", false));
 
     @Test
     void hasTheFormThatOtherReleasesRead() {
@@ -40,7 +40,7 @@ class PeerStateTest {
         {"self":{"id":-2,"peerUrls":["http://a:2380"],"learner":false,"name":"a","clientUrls":[]},"token":"t","phase":"ADMITTING",\
         "process":5,"clusterId":6,"clusterVersion":"3.5.0","leader":-2,"members":[],"founders":[],"removal":"REPLACED",\
         "details":{"logTerm":-1,"logIndex":-1,"appliedAll":false,"caughtUp":false,"writes":{"revision":-1,"authRevision":-1,"v2Index":-1},"forks":[],"listed":{},\
-        "forceRequest":"f","served":false,"takesMoreLearners":false}}""";
+        "forceRequest":"f","served":false,"mayBootstrap":false}}""";
         assertThat(STATE.json(true).replaceFirst("\"tokenHash\":\"\\w+\",", "")).isEqualTo(json);
         assertThat(PeerState.parse(
                         json.replace("\"token\"", "\"later\":1,\"token\"").getBytes(UTF_8)))

@@ -216,6 +216,20 @@ class PlannerTest {
     }
 
     @Test
+    void d13NamesNoForceWhileAMajorityOfTheVotersRun() {
+        Node founder = new Node(3).empty();
+        founder.id = m3.id;
+        assertThat(m1.leaderless().next(founder).problem())
+                .as("a slow first start")
+                .doesNotContain("force");
+        assertThat(m1.next(m2.leaderless(), m3.empty()).problem())
+                .as("an election beside one lost disk")
+                .doesNotContain("force");
+        m1.members.clear();
+        assertThat(m1.next(founder).problem()).as("before the first entry").doesNotContain("force");
+    }
+
+    @Test
     void d14AnnouncesItsUrlInASpellingThatNobodyHas() {
         m3.url = url(4);
         Step.Announce step = (Step.Announce) m3.next(m1, m2);

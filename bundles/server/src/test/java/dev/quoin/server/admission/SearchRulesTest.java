@@ -53,6 +53,23 @@ class SearchRulesTest {
     }
 
     @Test
+    void n3FoundsAnExpectedClusterOnlyIfOneMemberWasToldTo() {
+        m1.empty().with(Fact.EXPECTS_CLUSTER);
+        assertThat(m1.next(m2.empty(), m3.empty()).problem())
+                .contains("restore a backup", "'quoin bootstrap --data-dir /data/' on m1");
+        m3.mayBootstrap = true;
+        assertThat(m1.next(m2, m3)).isInstanceOf(Step.Propose.class);
+        assertThat(m3.with(Fact.EXPECTS_CLUSTER).next(m1, m2)).isInstanceOf(Step.Propose.class);
+        assertThat(obstacle(m3.next(m1))).isEqualTo(Obstacle.LISTED_MEMBER_SILENT);
+    }
+
+    @Test
+    void n9NamesNoForceWhileAMajorityOfTheVotersRun() {
+        assertThat(obstacle(m3.empty().next(m1.leaderless(), m2.leaderless()))).isEqualTo(Obstacle.ELECTION);
+        assertThat(obstacle(m3.next(m1))).isEqualTo(Obstacle.LOST_QUORUM);
+    }
+
+    @Test
     void n4BeginsWhenAllProposeTheSameCluster() {
         Step.Propose proposal = (Step.Propose) m1.empty().next(m2.empty(), m3.empty());
         m2.clusterId = proposal.clusterId();
@@ -91,6 +108,7 @@ class SearchRulesTest {
     @Test
     void n9NamesTheSurvivorWithTheNewestDataInACommandThatAShellTakes() {
         m2.directory = "/my data";
+        List.of(m1, m2).forEach(survivor -> survivor.members.addAll(List.of(Node.voter(4), Node.voter(5))));
         assertThat(m3.empty().next(m1.leaderless(), m2.leaderless().at(11)).problem())
                 .contains(
                         "touch '/my data/force-new-cluster'' on m2,",

@@ -62,9 +62,9 @@ public final class Constraints {
     }
 
     private void requireOnlyMemberList(boolean otherSource) throws FlagValueException {
-        if (otherSource || settings.text("initial-cluster-state").equals("existing")) {
+        if (otherSource) {
             throw new FlagValueException(
-                    "--members both bootstraps a cluster and joins it; remove --initial-cluster, --initial-cluster-state, --join and the discovery flags");
+                    "--members both bootstraps a cluster and joins it; remove --initial-cluster, --join and the discovery flags");
         }
         if (settings.isOn("force-new-cluster")) {
             throw new FlagValueException(

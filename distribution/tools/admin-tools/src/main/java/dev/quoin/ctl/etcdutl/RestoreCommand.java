@@ -1,8 +1,10 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.common.datadir.DataLayout;
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.common.file.FileChange;
 import dev.quoin.ctl.CommandException;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,9 +31,6 @@ import picocli.CommandLine.Parameters;
             "Both Quoin and etcd can start on it. Keys, leases, users and roles are kept; the members are replaced."
         })
 final class RestoreCommand extends OfflineCommand {
-    /** More revisions than a cluster writes between a backup and its restore. It is a constant, so that all members get the same. */
-    private static final long DEFAULT_BUMP = 1_000_000_000;
-
     /** In the new data directory, whose disk has room for the data. */
     private static final String SCRATCH = DataLayout.MEMBER + ".replay";
 
@@ -70,8 +70,11 @@ final class RestoreCommand extends OfflineCommand {
             description = "Names and peer URLs of all members of the new cluster (default: ${DEFAULT-VALUE}).")
     private String initialCluster = "default=http://localhost:2380";
 
-    @Option(names = "--initial-cluster-token", description = "The new cluster's token (default: ${DEFAULT-VALUE}).")
-    private String token = "etcd-cluster";
+    @Option(
+            names = "--initial-cluster-token",
+            description = "The text from which the new cluster's IDs are derived (default: random for a cluster of one"
+                    + " member, and otherwise derived from the snapshot).")
+    private @Nullable String token;
 
     @Option(
             names = "--initial-advertise-peer-urls",
@@ -92,8 +95,9 @@ final class RestoreCommand extends OfflineCommand {
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised by "
-                            + DEFAULT_BUMP + " and marked as compacted. 0 keeps the revision and the history.")
+                    "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised and"
+                            + " marked as compacted: to one that follows from the clock for a cluster of one member, and"
+                            + " otherwise by " + RestartRevision.STEP + ". 0 keeps the revision and the history.")
     private @Nullable Long bumpOption;
 
     @Option(
@@ -114,8 +118,8 @@ final class RestoreCommand extends OfflineCommand {
     @Override
     void run() throws IOException, CommandException {
         Path file = file(files);
-        long bump = bump();
-        NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, token);
+        OptionalLong bump = bump();
+        boolean alone = !hasSeveralMembers();
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = providers.member(data, optional(walDirectory));
         member.requireFinished();
@@ -130,13 +134,18 @@ final class RestoreCommand extends OfflineCommand {
             // A copy of a member's files is not written past its providers. The new member waits for them.
             member = source.copyAt(data, optional(walDirectory));
         }
+        NewCluster cluster;
+        long latest;
         long revision;
         member.disk().delete(data.resolve(SCRATCH));
         try (StoredState state = open(file, source, member)) {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(source, file);
             try {
-                EditedDatabase database = edit(state, bump);
-                revision = Schema.latestRevision(database);
+                BackendSnapshot stored = new EditedDatabase(state.database());
+                cluster = cluster(token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored));
+                latest = Schema.latestRevision(stored);
+                revision = raised(latest, bump, alone);
+                EditedDatabase database = edit(state, latest, revision);
                 RestoredDirectory.write(database, cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
                 // A wrong digest explains any other failure, and is what etcd reports.
@@ -145,18 +154,25 @@ final class RestoreCommand extends OfflineCommand {
             }
         }
         cluster.describe().forEach(err()::println);
-        if (bumpOption == null && bump > 0) {
-            err().println("Raised the revision to " + revision + " and marked it as compacted, so that clients reload."
-                    + " If clients have used an earlier restore of this or a later snapshot, they have seen such"
-                    + " revisions: restore each member again with --bump-revision=" + 2 * DEFAULT_BUMP
-                    + " --mark-compacted, and add " + DEFAULT_BUMP + " for each further restore.");
+        if (bump.isEmpty()) {
+            err().println("Raised the revision to " + revision
+                    + " and marked it as compacted, so that clients reload.");
+        }
+        if (bump.isEmpty() && !alone) {
+            long enough = Math.max(2 * RestartRevision.STEP, raised(latest, bump, true) - latest);
+            err().println(
+                            "If the cluster was restored or forced since this snapshot was saved, clients have seen higher"
+                                    + " revisions. Then restore every member again, all with the same options --bump-revision="
+                                    + enough
+                                    + " --mark-compacted.");
         }
         err().println("Restored " + file + " to " + data);
     }
 
-    private long bump() throws CommandException {
+    /** Empty if the options leave the choice to this command. */
+    private OptionalLong bump() throws CommandException {
         if (bumpOption == null && markCompacted == null) {
-            return DEFAULT_BUMP;
+            return OptionalLong.empty();
         }
         long bump = Objects.requireNonNullElse(bumpOption, 0L);
         if (bump < 0) {
@@ -165,7 +181,18 @@ final class RestoreCommand extends OfflineCommand {
         if (Objects.requireNonNullElse(markCompacted, false) != (bump > 0)) {
             throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
         }
-        return bump;
+        return OptionalLong.of(bump);
+    }
+
+    private static long raised(long latest, OptionalLong bump, boolean alone) throws CommandException {
+        if (bump.isEmpty()) {
+            return alone ? RestartRevision.alone(latest, System.currentTimeMillis()) : RestartRevision.agreed(latest);
+        }
+        if (bump.getAsLong() > 0 && bump.getAsLong() > Schema.REVISION_MAX - latest) {
+            throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX
+                    + "; give a smaller number");
+        }
+        return latest + bump.getAsLong();
     }
 
     /** A member's store is restored with the writes that are only in its WAL. */
@@ -218,32 +245,24 @@ final class RestoreCommand extends OfflineCommand {
     }
 
     private boolean hasSeveralMembers() throws CommandException {
-        return OfflineMember.newCluster(name, initialCluster, peerUrls, token)
-                        .bootstrapEntries()
-                        .size()
-                > 1;
+        return cluster("").bootstrapEntries().size() > 1;
     }
 
-    private EditedDatabase edit(StoredState state, long bump) throws IOException, CommandException {
+    private NewCluster cluster(String clusterToken) throws CommandException {
+        return OfflineMember.newCluster(name, initialCluster, peerUrls, clusterToken);
+    }
+
+    private EditedDatabase edit(StoredState state, long latest, long revision) throws IOException, CommandException {
         Databases.warnOfUnknownBuckets(state.database(), err()::println);
         EditedDatabase database = new EditedDatabase(state.database());
-        if (bump > 0) {
-            bumpRevision(database, bump);
+        if (revision > latest) {
+            byte[] key = RestartRevision.key(revision);
+            database.put(Bucket.KEY, key, new byte[0]);
+            database.putMeta(StoreSchema.SCHEDULED_COMPACTION, key);
         }
         if (level() >= 5 || Schema.number(database, StoreSchema.TERM) != 0) {
             database.putMeta(StoreSchema.TERM, Schema.number(1));
         }
         return database;
-    }
-
-    private static void bumpRevision(EditedDatabase database, long bump) throws IOException, CommandException {
-        long latest = Schema.latestRevision(database);
-        if (bump > Schema.REVISION_MAX - latest) {
-            throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX
-                    + "; give a smaller number");
-        }
-        byte[] revision = Schema.revisionKey(latest + bump);
-        database.put(Bucket.KEY, revision, new byte[0]);
-        database.putMeta(StoreSchema.SCHEDULED_COMPACTION, revision);
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.util.Arrays;
 
 /** The encodings of etcd's buckets {@code key} and {@code meta}. */
 final class Schema {
-    /** The highest revision that a command writes: half of what the key index can hold, to leave room for writes. */
-    static final long REVISION_MAX = 1L << 44;
+    /** The highest revision that a command writes. */
+    static final long REVISION_MAX = RestartRevision.MAX;
 
     /** The main revision, an underscore and the sub revision; a tombstone has a {@code t} after them. */
     private static final int REVISION_BYTES = 17;
@@ -24,7 +25,7 @@ final class Schema {
     private Schema() {}
 
     static byte[] revisionKey(long main) {
-        return ByteBuffer.allocate(REVISION_BYTES).putLong(main).put((byte) '_').array();
+        return RestartRevision.key(main);
     }
 
     static long revision(byte[] key) throws IOException {

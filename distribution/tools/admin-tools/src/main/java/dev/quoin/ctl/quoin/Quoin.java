@@ -35,6 +35,7 @@ import picocli.CommandLine.ScopeType;
         },
         subcommands = {
             ClusterCommand.class,
+            BootstrapCommand.class,
             UsageCommand.class,
             ArchiveCommand.class,
             LimitCommand.class,

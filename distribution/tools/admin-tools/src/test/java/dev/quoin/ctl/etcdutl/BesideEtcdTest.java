@@ -95,8 +95,8 @@ class BesideEtcdTest {
     void restoresWithEtcdctlsIdsAndARaisedRevision() throws IOException {
         Path ours = directory.resolve("ours");
         Path wal = directory.resolve("wal");
-        String flags =
-                " --name=m --initial-cluster=m=" + PEER + " --initial-advertise-peer-urls=" + PEER + " " + snapshot;
+        String flags = " --initial-cluster-token=t --name=m --initial-cluster=m=" + PEER
+                + " --initial-advertise-peer-urls=" + PEER + " " + snapshot;
         Etcdctl.print(("snapshot restore --data-dir=" + directory.resolve("theirs") + flags).split(" ", -1));
         done("snapshot restore --bump-revision=1000 --mark-compacted --data-dir=" + ours + " --wal-dir=" + wal + flags);
         assertThat(OfflineMember.at(ours, wal).identity())
@@ -118,15 +118,45 @@ class BesideEtcdTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "--name=default, 1000000009, 1000000009",
-        "--bump-revision=0, 9, 5",
-        "--mark-compacted=false, 9, 5",
-        "--bump-revision=7 --mark-compacted, 16, 16"
+    @CsvSource({"--bump-revision=0, 9, 5", "--mark-compacted=false, 9, 5", "--bump-revision=7 --mark-compacted, 16, 16"
     })
     void raisesTheRevisionUnlessAnOptionSaysOtherwise(String options, long revision, long compacted) {
         done("snapshot restore " + options + " --data-dir=" + directory + " " + snapshot);
         assertThat(done("hashkv " + directory)).endsWith(", " + revision + ", " + compacted + "\n");
+    }
+
+    @Test
+    void eachRestoreOfOneMemberHasItsOwnIdAndAHigherRevision() throws IOException {
+        long first = revisionAfterRestore("first", snapshot.toString());
+        assertThat(first).isBetween(1_000_000_009L, 1L << 53);
+        assertThat(revisionAfterRestore("second", snapshot.toString())).isGreaterThan(first);
+        assertThat(clusterId("second")).isNotEqualTo(clusterId("first"));
+    }
+
+    @Test
+    void membersThatAreRestoredSeparatelyAgreeAndShareNoIdWithAnotherCluster() throws IOException {
+        String cluster = " --initial-cluster=default=http://localhost:2380,m=" + PEER + " ";
+        String second = "--name=m --initial-advertise-peer-urls=" + PEER;
+        assertThat(revisionAfterRestore("a", cluster.substring(1) + snapshot))
+                .isEqualTo(revisionAfterRestore("b", second + cluster + snapshot))
+                .isEqualTo(1_000_000_009);
+        assertThat(clusterId("a")).isEqualTo(clusterId("b"));
+        revisionAfterRestore("other", "--skip-hash-check" + cluster + directory.resolve("a/member/snap/db"));
+        assertThat(clusterId("other")).isNotEqualTo(clusterId("a"));
+    }
+
+    private long revisionAfterRestore(String name, String arguments) {
+        done("snapshot restore --data-dir=" + directory.resolve(name) + " " + arguments);
+        String[] fields = done("hashkv " + directory.resolve(name)).strip().split(", ", -1);
+        assertThat(fields[2]).as("the compacted revision").isEqualTo(fields[1]);
+        return Long.parseLong(fields[1]);
+    }
+
+    private long clusterId(String name) throws IOException {
+        return OfflineMember.at(directory.resolve(name), null)
+                .identity()
+                .orElseThrow()
+                .getClusterID();
     }
 
     @Test

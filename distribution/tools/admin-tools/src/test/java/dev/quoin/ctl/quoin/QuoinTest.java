@@ -2,8 +2,10 @@ package dev.quoin.ctl.quoin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,24 @@ final class QuoinTest {
     void versionNeedsNoMember() {
         assertThat(run("version")).isZero();
         assertThat(out.toString()).startsWith("quoin version: ").hasLineCount(1);
+    }
+
+    @Test
+    void bootstrapLeavesItsRequestOnlyForAMemberThatWaitsWithoutData() throws IOException {
+        Path snap = directory.resolve("member/snap");
+        String[] command = {"bootstrap", "--data-dir=" + directory, "--wait=0"};
+        assertThat(run(command)).isEqualTo(1);
+        assertThat(err.toString()).contains("no member with --members has started");
+        assertThat(directory).isEmptyDirectory();
+
+        Files.createFile(Files.createDirectories(snap).resolve("new-id"));
+        assertThat(run(command)).isZero();
+        Files.delete(snap.resolve("bootstrap"));
+
+        Files.createDirectory(snap.resolve("backend"));
+        assertThat(run(command)).isEqualTo(1);
+        assertThat(err.toString()).contains("has a cluster's data");
+        assertThat(snap.resolve("bootstrap")).doesNotExist();
     }
 
     @Test

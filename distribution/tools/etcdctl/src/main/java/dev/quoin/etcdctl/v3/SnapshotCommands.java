@@ -29,15 +29,18 @@ final class SnapshotCommands {
                         "initial-cluster",
                         "default=http://localhost:2380",
                         "All members of the restored cluster, as name=peerURL,name=peerURL."),
-                Option.value("initial-cluster-token", "etcd-cluster", "The restored cluster's token."),
+                Option.value(
+                        "initial-cluster-token",
+                        "",
+                        "The restored cluster's token. Without one, the cluster gets IDs of its own."),
                 Option.value("initial-advertise-peer-urls", "http://localhost:2380", "The member's peer URLs."),
                 Option.flag(
                         "skip-hash-check",
                         "Do not verify the snapshot's hash; required for a file copied from a data directory."),
                 Option.value(
                         "bump-revision",
-                        "1000000000",
-                        "Add this number to the snapshot's revision; if given, it requires --mark-compacted. 0 keeps the revision."),
+                        "",
+                        "Add this number to the snapshot's revision; it requires --mark-compacted. Without it, the revision is raised above those that clients have seen. 0 keeps the revision."),
                 Option.value(
                         "source-wal-dir", "", "The WAL of the data directory that is restored, if it is elsewhere."),
                 Option.flag("mark-compacted", "Mark the revision set by --bump-revision as compacted."),
