@@ -82,6 +82,7 @@ class LostQuorumTest {
             assertThat(last.print("member", "list")).hasLineCount(1);
             assertThat(last.print("get", "key")).isEqualTo("key\nvalue\n");
             assertThat(last.print("put", "key", "alone")).isEqualTo("OK\n");
+            assertThat(last.tryPrint("get", "key", "--rev=1000")).contains("compacted");
         }
     }
 

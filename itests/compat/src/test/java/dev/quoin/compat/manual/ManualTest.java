@@ -94,7 +94,7 @@ class ManualTest {
                 "etcdctl put fruit plum; curl -sf -XPUT http://127.0.0.1:2379/v2/keys/fruit -d value=pear >/dev/null",
                 page.take("etcdctl --endpoints"),
                 STOP,
-                restore + " " + page.take("--bump-revision=2"),
+                restore + " " + page.take("--bump-revision="),
                 "rm -r /var/lib/etcd-restored",
                 page.take("etcdutl snapshot restore /var/lib/etcd"),
                 page.take("etcdutl hashkv"),

@@ -125,7 +125,22 @@ final class ProductionTest {
         List<String> before = machines.on("m1", processes).lines().toList();
         machines.on("m1", "apt reinstall -y ./quoin_*.deb");
         assertThat(machines.on("m1", processes).lines()).hasSize(2).doesNotContainAnyElementsOf(before);
-        follow(step(4), ALL);
+        start(ALL);
+    }
+
+    /** Step 4 without the block that bootstraps a new cluster. */
+    private void start(List<String> names) throws IOException {
+        follow(List.of(step(4).getFirst(), step(4).getLast()), names);
+    }
+
+    /** The services start on empty directories, as they do when the machines boot without their volumes. */
+    private void assertThatNoEmptyClusterForms() throws IOException {
+        follow(step(4).subList(0, 1), ALL);
+        for (String machine : ALL) {
+            machines.run(
+                    "until curl -s %s:2381/readyz | grep -q 'quoin bootstrap'; do sleep 1; done".formatted(machine));
+        }
+        follow(step(8).subList(0, 1), ALL);
     }
 
     private void drill() throws IOException {
@@ -136,6 +151,7 @@ final class ProductionTest {
                 until curl -s 127.0.0.1:9090/api/v1/alerts | grep -q 'production/m2:2381 does not answer'; do sleep 1; done
                 kill $prometheus
                 """);
+        assertThatNoEmptyClusterForms();
         follow(blocks.subList(1, 2), ALL);
         restore("before the drill");
     }
@@ -144,7 +160,7 @@ final class ProductionTest {
     private void replaceTheFirstMachine() throws IOException {
         replace(List.of("m1"));
         follow(step(3), List.of("m1"));
-        follow(step(4), List.of("m1"));
+        start(List.of("m1"));
         backUp();
     }
 
@@ -175,7 +191,7 @@ final class ProductionTest {
     private void restore(String lastValue) throws IOException {
         List<Guide.Step> blocks = step(8);
         follow(blocks.subList(2, 3), ALL);
-        follow(step(4), ALL);
+        start(ALL);
         backUp();
         assertThat(follow(blocks.subList(3, 4), ALL)).isEqualTo("hello\n");
         assertThat(machines.run(AS_APP + "get /app/last --print-value-only")).isEqualTo(lastValue + "\n");
