@@ -104,11 +104,6 @@ public final class CacheDirectory implements AutoCloseable {
         return directory.resolve("framework").toFile();
     }
 
-    /** Config Admin's storage directory. */
-    public File configurations() {
-        return directory.resolve("config").toFile();
-    }
-
     /** The directory for extracted native libraries. */
     public Path libraries() throws IOException {
         return Files.createDirectories(directory.resolve("native"));

@@ -11,6 +11,7 @@ import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.ConfigurationWriter;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.framework.HeapConfigurations;
 import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.framework.Serving;
@@ -117,7 +118,8 @@ public final class ServerFramework {
 
     /** Prepares a framework that keeps its files in {@code cache}; {@code more} are further properties of it. */
     public static ServerFramework create(Path home, CacheDirectory cache, Map<String, String> more, LaunchLog log) {
-        Map<String, String> properties = properties(cache.framework(), cache.configurations());
+        Map<String, String> properties = properties(cache.framework());
+        properties.put(HeapConfigurations.PROPERTY, HeapConfigurations.NAME);
         properties.putAll(more);
         ClassPathBundles classPath = new ClassPathBundles(home);
         return new ServerFramework(
@@ -138,7 +140,7 @@ public final class ServerFramework {
 
     /** The same, with further framework properties. */
     public static Framework bare(CacheDirectory cache, Map<String, String> more) {
-        Map<String, String> properties = properties(cache.framework(), cache.configurations());
+        Map<String, String> properties = properties(cache.framework());
         properties.putAll(more);
         return factory().newFramework(properties, null);
     }
@@ -150,7 +152,7 @@ public final class ServerFramework {
                 .orElseThrow(() -> new IllegalStateException("no OSGi framework on the class path"));
     }
 
-    private static Map<String, String> properties(File storage, File configurations) {
+    private static Map<String, String> properties(File storage) {
         Map<String, String> properties = new HashMap<>();
         properties.put(Constants.FRAMEWORK_STORAGE, storage.getPath());
         properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
@@ -161,7 +163,8 @@ public final class ServerFramework {
         properties.put("felix.resolver.parallelism", "1");
         properties.put("felix.shutdown.hook", "false");
         properties.put("felix.log.level", "1");
-        properties.put("felix.cm.dir", configurations.getPath());
+        // Configurations hold passwords, so Config Admin gets no files.
+        properties.put(HeapConfigurations.PROPERTY, "memory");
         properties.put("ds.loglevel", "warn");
         // How soon SCR announces that a component has changed its state, in milliseconds.
         properties.put("ds.service.changecount.timeout", "500");
@@ -207,6 +210,7 @@ public final class ServerFramework {
         try {
             framework.init();
             BundleContext context = framework.getBundleContext();
+            context.addBundleListener(new HeapConfigurations());
             beforeBundles.accept(context);
             offerFailure(context);
             BundleRefresh refresh = offerExchange(context);

@@ -67,7 +67,7 @@ class CacheDirectoryTest {
         try (CacheDirectory cache = CacheDirectory.create(parent)) {
             assertThat(left).doesNotExist();
             assertThat(other).exists();
-            assertThat(cache.configurations().getParentFile()).exists();
+            assertThat(cache.framework().getParentFile()).exists();
         }
     }
 }
