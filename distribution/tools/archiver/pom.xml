@@ -113,6 +113,13 @@
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Embedded, because a custom distribution may lack this bundle. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>encryption</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>

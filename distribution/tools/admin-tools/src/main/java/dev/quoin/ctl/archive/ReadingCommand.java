@@ -6,6 +6,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Steps;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.TemporaryDirectory;
 import dev.quoin.ctl.etcdutl.Progress;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.io.IOException;
@@ -93,6 +94,6 @@ abstract class ReadingCommand implements Callable<Integer>, Steps {
 
     /** For a copy of the database. */
     static Scratch scratch() throws IOException {
-        return new Scratch(TemporaryFiles.directory());
+        return new Scratch(TemporaryDirectory.require());
     }
 }

@@ -9,6 +9,7 @@ import dev.quoin.client.Client;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.ctl.TemporaryDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,10 +121,9 @@ final class RunCommand implements Callable<Integer> {
                 publicKey == null ? null : KeyFiles.publicKey(publicKey),
                 !noDelete,
                 spoolBytes);
-        // A snapshot is in the clear until it is stored, so it must not wait in the directory of an encrypted archive.
-        Place place = new Place(to, to.bucket() != null || publicKey != null);
-        if (place.temporaryFilesOutside() || Files.isReadable(TemporaryFiles.directory())) {
-            TemporaryFiles.deleteLeftovers(TemporaryFiles.directory());
+        Place place = new Place(to);
+        if (to.bucket() != null || Files.isReadable(TemporaryDirectory.path())) {
+            TemporaryFiles.deleteLeftovers(TemporaryDirectory.path());
         }
         CountDownLatch ended = new CountDownLatch(1);
         try (Client client = cluster.connect();
@@ -156,7 +156,7 @@ final class RunCommand implements Callable<Integer> {
                 .println(Point.format(System.currentTimeMillis()) + " " + Commands.printable(message));
     }
 
-    private record Place(Location archive, boolean temporaryFilesOutside) implements Destination {
+    private record Place(Location archive) implements Destination {
         @Override
         public ArchiveStore open() throws IOException {
             return archive.open();
@@ -164,14 +164,14 @@ final class RunCommand implements Callable<Integer> {
 
         @Override
         public Path newFile() throws IOException {
-            return temporaryFilesOutside
-                    ? TemporaryFiles.create(TemporaryFiles.directory())
+            return archive.bucket() != null
+                    ? TemporaryFiles.create(TemporaryDirectory.require())
                     : archive.directory().newFile();
         }
 
         @Override
         public Path newSpoolFile() throws IOException {
-            Path directory = TemporaryFiles.directory();
+            Path directory = TemporaryDirectory.path();
             return Files.isWritable(directory) ? TemporaryFiles.create(directory) : newFile();
         }
     }

@@ -14,12 +14,6 @@ final class TemporaryFiles {
 
     private TemporaryFiles() {}
 
-    /** {@code TMPDIR}, which the JVM does not read by itself. */
-    static Path directory() {
-        String directory = System.getenv().getOrDefault("TMPDIR", "");
-        return Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory);
-    }
-
     /** Only its owner can read it. The caller deletes it. */
     static Path create(Path directory) throws IOException {
         return Files.createTempFile(

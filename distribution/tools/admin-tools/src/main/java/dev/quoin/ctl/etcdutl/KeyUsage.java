@@ -44,12 +44,17 @@ public final class KeyUsage {
      */
     public static List<Row> of(Path source, ReportOptions options, String prefix, int depth, Consumer<String> warnings)
             throws IOException, CommandException {
+        try (StoredState state = options.open(source, warnings)) {
+            return of(Objects.requireNonNull(state.database()), prefix, depth);
+        }
+    }
+
+    /** The same for a database, which stays the caller's to close. */
+    public static List<Row> of(BackendSnapshot database, String prefix, int depth) throws IOException {
         ByteString wanted = ByteString.copyFromUtf8(prefix);
         Map<ByteString, Integer> liveBytes = new HashMap<>();
         Map<String, Row> rows = new HashMap<>();
-        try (StoredState state = options.open(source, warnings);
-                BackendSnapshot.Cursor cursor =
-                        Objects.requireNonNull(state.database()).scan(Bucket.KEY, new byte[0], null)) {
+        try (BackendSnapshot.Cursor cursor = database.scan(Bucket.KEY, new byte[0], null)) {
             while (cursor.next()) {
                 KeyValue pair = KeyValue.parseFrom(cursor.value());
                 ByteString key = pair.getKey();

@@ -2,6 +2,7 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.wal.WalException;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.TemporaryDirectory;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.ctl.offline.ProviderOptions;
 import java.io.IOException;
@@ -49,10 +50,7 @@ public final class ReportOptions {
         return state;
     }
 
-    /** The JVM does not read {@code TMPDIR} by itself. */
     private static Path temporaryDirectory() throws IOException {
-        String parent = System.getenv().getOrDefault("TMPDIR", "");
-        return Files.createTempDirectory(
-                Path.of(parent.isEmpty() ? System.getProperty("java.io.tmpdir") : parent), "quoin-replay-");
+        return Files.createTempDirectory(TemporaryDirectory.require(), "quoin-replay-");
     }
 }

@@ -2,11 +2,15 @@ package dev.quoin.ctl.quoin;
 
 import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.client.Client;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.ctl.TemporaryDirectory;
 import dev.quoin.ctl.etcdutl.KeyUsage;
 import dev.quoin.ctl.etcdutl.KeyUsage.Row;
 import dev.quoin.ctl.etcdutl.Progress;
@@ -45,7 +49,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows the number of keys, bytes and revisions for each key prefix, largest history first.",
             "It reads FILE or a stopped member's --data-dir. Otherwise it downloads a snapshot from --endpoints, Quoin's or"
-                    + " etcd's, to a temporary file."
+                    + " etcd's, to an encrypted file in TMPDIR."
         },
         mixinStandardHelpOptions = true)
 final class UsageCommand implements Callable<Integer> {
@@ -125,11 +129,13 @@ final class UsageCommand implements Callable<Integer> {
             }
             return KeyUsage.of(data, options, prefix, depth, warnings);
         }
-        Path snapshot = Files.createTempFile("quoin-usage-", ".db");
+        Path snapshot = Files.createTempFile(TemporaryDirectory.require(), "quoin-usage-", ".db");
         snapshot.toFile().deleteOnExit();
         try {
             download(snapshot);
-            return KeyUsage.of(snapshot, options, prefix, depth, warnings);
+            try (BackendSnapshot database = Snapshots.read(snapshot)) {
+                return KeyUsage.of(database, prefix, depth);
+            }
         } finally {
             Files.deleteIfExists(snapshot);
         }
@@ -139,7 +145,7 @@ final class UsageCommand implements Callable<Integer> {
 
         Progress progress = new Progress(quoin.isTerminal() ? spec.commandLine().getErr() : null);
         try (Client client = cluster.connect();
-                OutputStream target = Files.newOutputStream(snapshot)) {
+                OutputStream target = TemporaryDisk.newOutputStream(snapshot)) {
             Iterator<SnapshotResponse> pieces =
                     MaintenanceGrpc.newBlockingStub(client.channel()).snapshot(SnapshotRequest.getDefaultInstance());
             LongConsumer received = progress.step("MiB downloaded:", 0);

@@ -9,6 +9,7 @@ import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Checksums;
 import dev.quoin.archiver.store.Position;
 import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.client.Client;
 import dev.quoin.rpc.archive.LogPoint;
@@ -57,10 +58,8 @@ final class Bases implements AutoCloseable {
     /** The base that was downloaded, and is kept until it is stored. */
     private @Nullable Upload waiting;
 
-    /** The running work on {@link #waiting}. Its result is whether it has stored the base. */
-    private @Nullable Future<Boolean> upload;
-
-    private boolean encryptionTried;
+    /** The running attempt to store {@link #waiting}. */
+    private @Nullable Future<?> upload;
 
     /** If the running download is of a base after this entry, the log must prove to have that base. -1 if none is of use. */
     private long limit;
@@ -189,29 +188,22 @@ final class Bases implements AutoCloseable {
             if (upload.isDone()) {
                 endUpload(upload, base, start);
             }
-        } else if (!encryptionTried && (outage || !retry.due())) {
-            encryptionTried = true;
-            upload = thread.submit(() -> {
-                base.encryptLocally(destination);
-                return false;
-            });
         } else if (!outage && retry.due() && base.file().position().compareTo(stored) <= 0) {
             // Not earlier: a base that is ahead of the stored log would make the entries before it look lost.
             upload = thread.submit(() -> {
                 upload(base);
-                return true;
+                return null;
             });
         }
     }
 
-    private void endUpload(Future<Boolean> ended, Upload base, Position start) throws InterruptedException {
+    private void endUpload(Future<?> ended, Upload base, Position start) throws InterruptedException {
         upload = null;
         try {
-            if (ended.get()) {
-                newest(base.file().position().compareTo(start) >= 0 ? base.file() : newest);
-                waiting = null;
-                retry.succeeded();
-            }
+            ended.get();
+            newest(base.file().position().compareTo(start) >= 0 ? base.file() : newest);
+            waiting = null;
+            retry.succeeded();
         } catch (ExecutionException e) {
             retry.failed(Objects.requireNonNullElse(e.getCause(), e));
             if (base.lost()) {
@@ -243,7 +235,6 @@ final class Bases implements AutoCloseable {
             requested = true;
         } else if (done.base().last() <= received) {
             download = null;
-            encryptionTried = false;
             waiting = Upload.of(owner.base(done.base().end(), uptime), owner.key(), done.file());
         }
     }
@@ -281,7 +272,7 @@ final class Bases implements AutoCloseable {
                     .withDeadlineAfter(DOWNLOAD_HOURS_MAX, TimeUnit.HOURS)
                     .snapshot(SnapshotRequest.getDefaultInstance());
             ReadLogResponse position;
-            try (OutputStream out = Files.newOutputStream(file)) {
+            try (OutputStream out = TemporaryDisk.newOutputStream(file)) {
                 pieces.next().getBlob().writeTo(out);
                 position = position(member, proven, owner.clusterId());
                 long reportedAt = clock.nanos();

@@ -10,7 +10,7 @@ public interface Destination {
     /** The caller closes it. */
     ArchiveStore open() throws IOException;
 
-    /** A new local file with room for a snapshot. The caller deletes it. Its content may be unencrypted. */
+    /** A new local file with room for a snapshot. The caller deletes it. */
     Path newFile() throws IOException;
 
     /** Creates a local file for a segment that waits for the store. The caller deletes it. */

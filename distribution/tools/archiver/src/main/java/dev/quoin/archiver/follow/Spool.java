@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Queues an archiver's requests to its store, and runs them in order on another thread, so that the log is read on while the store
  * fails or hangs. The queue does not outlive the archiver. Any thread.
  *
- * <p>It may exceed its limit of bytes by one segment and one merged segment. For an encrypted archive its files are
- * encrypted too. A new archiver reads no log until the store has answered.
+ * <p>It may exceed its limit of bytes by one segment and one merged segment. A new archiver reads no log until the store has answered.
  */
 final class Spool implements AutoCloseable {
     /** An outage adds two tasks a minute, so this is enough for ten days. */

@@ -5,6 +5,7 @@ import dev.quoin.archiver.encryption.PublicKey;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.archiver.store.TemporaryDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,15 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A file that waits to be stored, on the heap or in a local file. One thread at a time. */
+/** A file that waits to be stored, on the heap or in a file of the {@link TemporaryDisk}. One thread at a time. */
 final class Upload implements Spool.Task {
     private final ArchiveFile file;
     private final ByteString onHeap;
     private final long bytes;
-    private @Nullable Path local;
+    private final @Nullable Path local;
 
-    /** The key with which the content has yet to be encrypted. */
-    private @Nullable PublicKey key;
+    /** The key with which the content is encrypted on its way to the store. */
+    private final @Nullable PublicKey key;
 
     private boolean attempted;
 
@@ -43,38 +44,20 @@ final class Upload implements Spool.Task {
         return new Upload(file, content, null, key);
     }
 
-    /** Writes the content to a new local file, in encrypted form if there is a key. */
+    /** Writes the content to a new local file. */
     static Upload onDisk(ArchiveFile file, @Nullable PublicKey key, Content content, Path local) throws IOException {
-        write(file, key, content, local);
-        return new Upload(file, ByteString.EMPTY, local, null);
-    }
-
-    /** Takes over a local file that is not encrypted. */
-    static Upload of(ArchiveFile file, @Nullable PublicKey key, Path plain) throws IOException {
-        return new Upload(file, ByteString.EMPTY, plain, key);
-    }
-
-    private static void write(ArchiveFile file, @Nullable PublicKey key, Content content, Path target)
-            throws IOException {
-        try (OutputStream raw = Files.newOutputStream(target);
-                OutputStream out = key == null ? raw : key.encrypting(file, raw)) {
+        try (OutputStream out = TemporaryDisk.newOutputStream(local)) {
             content.writeTo(out);
         } catch (IOException | RuntimeException e) {
-            Files.deleteIfExists(target);
+            Files.deleteIfExists(local);
             throw e;
         }
+        return of(file, key, local);
     }
 
-    /** Replaces an unencrypted local file of an encrypted archive by its encrypted form. */
-    void encryptLocally(Destination destination) throws IOException {
-        Path plain = local;
-        if (plain != null && key != null) {
-            Path encrypted = destination.newFile();
-            write(file, key, out -> Files.copy(plain, out), encrypted);
-            local = encrypted;
-            key = null;
-            Files.deleteIfExists(plain);
-        }
+    /** Takes over a file of the {@link TemporaryDisk}. */
+    static Upload of(ArchiveFile file, @Nullable PublicKey key, Path local) throws IOException {
+        return new Upload(file, ByteString.EMPTY, local, key);
     }
 
     ArchiveFile file() {
@@ -101,7 +84,7 @@ final class Upload implements Spool.Task {
             throw new RefusedException(local + " was deleted before it was stored; start the archiver again");
         }
         attempted = true;
-        try (InputStream content = local == null ? onHeap.newInput() : Files.newInputStream(local)) {
+        try (InputStream content = local == null ? onHeap.newInput() : TemporaryDisk.newInputStream(local)) {
             store.put(file.name(), key == null ? content : key.encrypt(file, content));
         }
     }

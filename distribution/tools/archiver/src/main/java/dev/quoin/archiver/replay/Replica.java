@@ -6,14 +6,15 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.backend.OfflineBackend;
-import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.mvcc.KeyValueStores;
 import dev.quoin.rpc.archive.LogEntry;
@@ -49,7 +50,8 @@ public final class Replica implements AutoCloseable {
         requireHeap(base.count(Bucket.KEY) * INDEX_BYTES_PER_RECORD);
         this.point = point;
         Clock clock = new SystemClock();
-        store = OfflineBackend.temporary(new LocalDisk(), directory).open(directory);
+        store = OfflineBackend.temporary(TemporaryDisk.DISK, TemporaryDisk.stores(), directory)
+                .open(directory);
         try {
             applier = Replay.of(
                     base,
@@ -128,10 +130,10 @@ public final class Replica implements AutoCloseable {
     }
 
     /** Writes the state as a new snapshot file. */
-    void save(Path file, Steps steps) throws IOException {
+    void save(Disk disk, Path file, Steps steps) throws IOException {
         endTxn();
         try (BackendSnapshot state = applier.pin(point.index())) {
-            Snapshots.write(state, file, steps);
+            Snapshots.write(state, disk, file, steps);
         }
     }
 

@@ -17,6 +17,7 @@ import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.archiver.store.Timeline;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.rpc.archive.LogBatch;
@@ -99,10 +100,14 @@ public final class Restorer {
 
     /** Writes a snapshot of the target, whole or not at all. The file must be on the file system of the scratch directory. */
     public Point export(Target target, Path file) throws IOException {
+        return export(target, new LocalDisk(), file);
+    }
+
+    /** The same through another disk, such as the {@link TemporaryDisk}. */
+    public Point export(Target target, Disk disk, Path file) throws IOException {
         try (Replica replica = restore(target)) {
             Path part = scratch.resolve("export.db");
-            replica.save(part, steps);
-            Disk disk = new LocalDisk();
+            replica.save(disk, part, steps);
             disk.rename(part, file);
             disk.syncDirectory(file.toAbsolutePath().resolveSibling("."));
             return replica.point();
@@ -193,7 +198,7 @@ public final class Restorer {
     BackendSnapshot fetch(ArchiveFile base) throws IOException {
         Path file = scratch.resolve("base.db");
         steps.begin("Reading " + base.name(), 0);
-        try (OutputStream content = Files.newOutputStream(file)) {
+        try (OutputStream content = TemporaryDisk.newOutputStream(file)) {
             keys.copy(store, base, content);
         }
         try {

@@ -6,13 +6,13 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.common.datadir.StoreSchema;
-import dev.quoin.env.LocalDisk;
 import dev.quoin.snapshot.BboltImages;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -21,10 +21,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 
-/** Snapshot files, as {@code etcdctl snapshot save} writes them. */
+/** Snapshot files, as {@code etcdctl snapshot save} writes them, in clear text or on the {@link TemporaryDisk}. */
 public final class Snapshots {
 
-    private static final DatabaseImages IMAGES = new BboltImages(new LocalDisk());
+    private static final DatabaseImages IMAGES = new BboltImages(TemporaryDisk.DISK);
 
     private Snapshots() {}
 
@@ -54,10 +54,10 @@ public final class Snapshots {
     }
 
     /** Writes and syncs a new file, with its SHA-256. */
-    public static void write(BackendSnapshot database, Path file, Steps steps) throws IOException {
+    public static void write(BackendSnapshot database, Disk disk, Path file, Steps steps) throws IOException {
         steps.begin("Reading the database", 0);
         DatabaseImage image = IMAGES.prepare(database);
-        try (DiskFile target = new LocalDisk().create(file)) {
+        try (DiskFile target = disk.create(file)) {
             OutputStream out =
                     new BufferedOutputStream(Channels.newOutputStream(ForwardingDiskFile.appenderOf(target)), 1 << 20);
             HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), out);

@@ -346,7 +346,7 @@ final class SimulatedCluster implements AutoCloseable {
     private SnapshotResponse save(OfflineApplier state) throws IOException {
         Path file = Files.createTempDirectory(work, "snapshot").resolve("db");
         try (BackendSnapshot database = state.pin(index())) {
-            Snapshots.write(database, file, (name, total) -> done -> {});
+            Snapshots.write(database, new LocalDisk(), file, (name, total) -> done -> {});
         }
         return SnapshotResponse.newBuilder()
                 .setBlob(ByteString.copyFrom(Files.readAllBytes(file)))

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An archiver whose store fails or hangs for longer than a member keeps its log. */
 class StoreOutageTest {
@@ -66,9 +68,10 @@ class StoreOutageTest {
         simulation.assertVerifies();
     }
 
-    @Test
-    void logAndBaseWaitOnDiskInEncryptedForm() throws Exception {
-        start(SETTINGS.encryptedWith(simulation.rotateKey()));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void logAndBaseWaitOnDiskInEncryptedForm(boolean archiveHasKey) throws Exception {
+        start(SETTINGS.encryptedWith(archiveHasKey ? simulation.rotateKey() : null));
         long stored = cluster.revision();
         store.away = true;
         simulation.pass(DAY);

@@ -3,6 +3,7 @@ package dev.quoin.operator.backup;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.ConflictException;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -134,7 +135,7 @@ final class BackupRun {
 
     private InputStream uploading(Snapshot snapshot) throws IOException {
         transfer.begin("uploading the snapshot");
-        return transfer.counted(Files.newInputStream(snapshot.file()));
+        return transfer.counted(TemporaryDisk.newInputStream(snapshot.file()));
     }
 
     /** Stores a single backup. It replaces only a file that it has read. */
@@ -183,7 +184,7 @@ final class BackupRun {
             throws IOException {
         Path file = work.newFile();
         try {
-            try (OutputStream out = Files.newOutputStream(file)) {
+            try (OutputStream out = TemporaryDisk.newOutputStream(file)) {
                 content.transferTo(out);
             }
             Snapshot replaced = Snapshot.verify(file, transfer);

@@ -1,5 +1,6 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.client.Client;
 import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
@@ -16,7 +17,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,7 +93,7 @@ final class SnapshotSource {
                                 transfer.remaining().toMillis(), TimeUnit.MILLISECONDS));
         Iterator<SnapshotResponse> pieces =
                 ClientCalls.blockingServerStreamingCall(call, SnapshotRequest.getDefaultInstance());
-        try (OutputStream out = Files.newOutputStream(file)) {
+        try (OutputStream out = TemporaryDisk.newOutputStream(file)) {
             while (pieces.hasNext()) {
                 SnapshotResponse piece = pieces.next();
                 transfer.advance(piece.getBlob().size());

@@ -8,6 +8,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Steps;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.storage.Transfer;
 import java.io.IOException;
@@ -29,7 +30,7 @@ record ArchiveExport(PrivateKeys keys, Transfer transfer, Consumer<String> warni
         try (Scratch scratch = new Scratch(directory)) {
             Restorer restorer = new Restorer(archive, keys, scratch, this);
             try {
-                long index = restorer.export(point, file).index();
+                long index = restorer.export(point, TemporaryDisk.DISK, file).index();
                 return new Entry(index, restorer.catalog().number());
             } catch (RefusedException e) {
                 throw new IOException(

@@ -6,6 +6,7 @@ import dev.quoin.archiver.replay.VersionsHint;
 import dev.quoin.archiver.store.ArchiveFolder;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.operator.runtime.ArchiveKeys;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.Location;
@@ -54,7 +55,7 @@ record BackupFetch(Stores stores, ArchiveKeys keys, WorkDirectory work) {
             if (point == null) {
                 transfer.begin("downloading the backup");
                 try (InputStream content = transfer.counted(open(store, location));
-                        OutputStream out = Files.newOutputStream(file)) {
+                        OutputStream out = TemporaryDisk.newOutputStream(file)) {
                     content.transferTo(out);
                 }
             } else {

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.operator.runtime.OperatorPod;
 import dev.quoin.operator.storage.Snapshot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -126,7 +128,10 @@ final class BackupServer implements AutoCloseable {
             }
             exchange.sendResponseHeaders(
                     HttpURLConnection.HTTP_OK, offer.snapshot().size());
-            Files.copy(offer.snapshot().file(), exchange.getResponseBody());
+            try (InputStream content =
+                    TemporaryDisk.newInputStream(offer.snapshot().file())) {
+                content.transferTo(exchange.getResponseBody());
+            }
         }
     }
 

@@ -7,23 +7,22 @@ import com.google.common.hash.HashingInputStream;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.common.datadir.StoreSchema;
-import dev.quoin.env.LocalDisk;
 import dev.quoin.snapshot.bbolt.BboltFile;
 import dev.quoin.snapshot.bbolt.SavedDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local snapshot file that passed verification.
+ * A snapshot on the {@link TemporaryDisk} that passed verification.
  *
- * @param sha256 of the whole file, as {@code sha256sum} prints it
+ * @param sha256 of the whole content, as {@code sha256sum} prints it
  * @param storageVersion empty before etcd 3.6
  */
 public record Snapshot(Path file, long size, String sha256, long revision, String storageVersion) {
@@ -32,17 +31,17 @@ public record Snapshot(Path file, long size, String sha256, long revision, Strin
     public static Snapshot verify(Path file, Transfer transfer) throws IOException {
         transfer.begin("verifying the snapshot");
         try {
-            if (!SavedDigest.verify(new LocalDisk(), file)) {
+            if (!SavedDigest.verify(TemporaryDisk.DISK, file)) {
                 throw new DamagedImageException(
                         "has no SHA-256 at its end: it is truncated, or not from snapshot save");
             }
-            try (BboltFile database = BboltFile.open(new LocalDisk(), file)) {
+            try (BboltFile database = BboltFile.open(TemporaryDisk.DISK, file)) {
                 long revision = readAll(database, transfer);
                 byte[] version = meta(database, StoreSchema.STORAGE_VERSION);
                 return new Snapshot(
                         file,
-                        Files.size(file),
-                        sha256(Files.newInputStream(file)),
+                        TemporaryDisk.size(file),
+                        sha256(TemporaryDisk.newInputStream(file)),
                         revision,
                         version == null ? "" : new String(version, UTF_8));
             }

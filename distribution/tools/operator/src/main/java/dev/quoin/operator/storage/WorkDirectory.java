@@ -24,7 +24,7 @@ public final class WorkDirectory {
         this.directory = directory;
     }
 
-    /** A new empty file, which the caller deletes. */
+    /** A new empty file, which the caller writes through the {@code TemporaryDisk}, and deletes. */
     public Path newFile() throws IOException {
         return Files.createTempFile(path(), null, null);
     }
