@@ -24,9 +24,13 @@ echo %1: "%_quoin_java%" is older than Java 25: set JAVA_HOME to the directory o
 exit /b 1
 
 :options
-set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= %QUOIN_JAVA_OPTS%
+if %1==etcd goto server
+for %%v in (JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS QUOIN_JAVA_OPTS) do if defined %%v call :hide_server_options %%v
+set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= %QUOIN_JAVA_OPTS% %QUOIN_TOOL_OPTS%
 if %1==etcdctl set _quoin_options="@%_quoin_lib%\bulk.options" -Djdk.http.auth.tunneling.disabledSchemes= %QUOIN_ETCDCTL_OPTS%
-if not %1==etcd goto run
+goto run
+
+:server
 set "_quoin_heap=-XX:MaxRAMPercentage=25"
 if defined QUOIN_HEAP set "_quoin_heap=-Xmx%QUOIN_HEAP%"
 set _quoin_options=%_quoin_heap% -XX:+ExitOnOutOfMemoryError --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dio.netty.allocator.type=pooled %QUOIN_JAVA_OPTS%
@@ -36,3 +40,27 @@ set "_quoin_path=%_quoin_lib%\launcher.jar;%_quoin_lib%\org.apache.felix.framewo
 set "_quoin_path=%_quoin_path%;%_quoin_lib%\jna.jar;%_quoin_lib%\lib.log.jar;%_quoin_lib%\settings.jar"
 "%_quoin_java%" "@%_quoin_lib%\windows.options" %_quoin_options% -cp "%_quoin_path%" "-Dquoin.home=%_quoin_home%" dev.quoin.launcher.WindowsMain %1
 exit /b %ERRORLEVEL%
+
+rem As in run-java.sh, takes the options that are for a member out of the variable %1. It does not look into files of options.
+:hide_server_options
+setlocal EnableDelayedExpansion
+set "_quoin_rest=!%1!"
+set "_quoin_kept=-"
+set "_quoin_left_out="
+set "_quoin_any="
+:next_option
+set "_quoin_word="
+for /f "tokens=1*" %%a in ("!_quoin_rest!") do set "_quoin_word=%%a" & set "_quoin_rest=%%b"
+if not defined _quoin_word goto options_read
+set _quoin_start= !_quoin_word:"=!
+if "!_quoin_start:~1,1!"=="-" set "_quoin_left_out="
+if "!_quoin_start:~1,1!"=="@" set "_quoin_left_out="
+for %%p in (-javaagent: -agentlib: -agentpath: -Xrun -Dcom.sun.management. -XX:+ManagementServer -XX:StartFlightRecording -Xlog -verbose -XX:+AlwaysPreTouch) do if not "!_quoin_start: %%p=!"=="!_quoin_start!" set "_quoin_left_out=1"
+if defined _quoin_left_out set "_quoin_any=1"
+if not defined _quoin_left_out set "_quoin_kept=!_quoin_kept! !_quoin_word!"
+if defined _quoin_rest goto next_option
+:options_read
+if not defined _quoin_any exit /b 0
+rem The variables of a loop outlast endlocal. The hyphen makes the inner loop run when nothing is kept.
+for /f "delims=" %%s in ("!%1!") do for /f "tokens=1*" %%j in ("!_quoin_kept!") do endlocal & set "QUOIN_SAVED_%1=%%s" & set "%1=%%k"
+exit /b 0

@@ -43,7 +43,55 @@ use_options() {
   user_last=$words
   user=" $user_first$user_last"
 }
-use_options "${QUOIN_JAVA_OPTS:-}"
+
+# without_server_options OPTIONS: sets $kept to the options, less the agents, JMX, recordings, logs and the touching of the whole
+# heap. A file of options that has one of these is left out as a whole. Fails if nothing was left out.
+without_server_options() {
+  kept='' left_out='' any=''
+  set -f
+  for given in $1; do
+    # Any other word is the rest of a quoted option, and goes with it.
+    case ${given#[\"\']} in
+      -* | @*)
+        words "$given"
+        case " $words" in
+          *" -javaagent:"* | *" -agentlib:"* | *" -agentpath:"* | *" -Xrun"* | *" -Dcom.sun.management."* | *" -XX:+ManagementServer "* | \
+            *" -XX:StartFlightRecording"* | *" -Xlog"* | *" -verbose"* | *" -XX:+AlwaysPreTouch "*) left_out=1 any=1 ;;
+          *) left_out='' ;;
+        esac
+        ;;
+    esac
+    [ -n "$left_out" ] || kept=${kept:+$kept }$given
+  done
+  set +f
+  [ -n "$any" ]
+}
+
+# hide_server_options: does that to the variables that the JVM reads by itself. A program that etcdctl runs gets them back.
+# Sets $quoin_hidden to the commands that change them, which start_java repeats after it has restored the environment.
+hide_server_options() {
+  quoin_hidden=''
+  for variable in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+    eval "saved=\${$variable:-}"
+    # shellcheck disable=SC2154 # eval sets it
+    if without_server_options "$saved"; then
+      eval "quoin_kept_$variable=\$kept"
+      export "QUOIN_SAVED_$variable=$saved"
+      quoin_hidden="$quoin_hidden $variable=\$quoin_kept_$variable; [ -n \"\$$variable\" ] || unset $variable;"
+    fi
+  done
+  eval "$quoin_hidden"
+}
+
+# A container's variables reach all of its processes, and a tool beside a member must not take the member's ports, files or memory.
+# The script of a program that serves sets $quoin_serves.
+if [ -n "${quoin_serves:-}" ]; then
+  use_options "${QUOIN_JAVA_OPTS:-}"
+else
+  hide_server_options
+  without_server_options "${QUOIN_JAVA_OPTS:-}"
+  use_options "$kept ${QUOIN_TOOL_OPTS:-}"
+fi
 
 # user_sets PREFIX...: succeeds if one of the user's options begins with one of the prefixes.
 user_sets() {
@@ -110,7 +158,9 @@ tool_options() {
   # A class cache that does not fit only makes the start slower, so it needs no warning.
   default -Xlog:cds=off '-Xlog:aot*=off'
   case "$* " in
-    "etcd-operator "* | "etcdctl"*" snapshot"*" save "* | *".Etcdutl "* | *".Quoin"*" archive "*) choose_compiler optimising ;;
+    "etcd-operator "* | "etcdctl"*" snapshot"*" save "* | *".Etcdutl "* | *".Quoin"*" archive "* | *".Quoin"*" usage "*)
+      choose_compiler optimising
+      ;;
     *) choose_compiler quick ;;
   esac
   # The bytes of a snapshot are garbage at once. A small young generation keeps them in the processor's cache.
@@ -252,12 +302,15 @@ start_java() {
   default -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.machineId=00:00:00:00:00:01 -Dio.netty.leakDetection.level=disabled
   # Netty and Felix use sun.misc.Unsafe, and JNA and the cryptography provider load native libraries.
   default --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+  # The JVM does not read TMPDIR by itself, and warns of a directory that does not exist.
+  temporary_option=''
+  if [ -d "${TMPDIR:-}" ] && [ -w "$TMPDIR" ] && ! user_sets -Djava.io.tmpdir=; then temporary_option=-Djava.io.tmpdir=$TMPDIR; fi
   class_path=$1
   shift
   set -f
   # shellcheck disable=SC2086 # options are words
-  set -- "$java" $options ${cache_option:+"$cache_option"} $own_options -cp "$class_path" "-Dquoin.home=$home" \
-    dev.quoin.launcher.Named "${0##*/}" "$@"
+  set -- "$java" $options ${cache_option:+"$cache_option"} ${temporary_option:+"$temporary_option"} $own_options \
+    -cp "$class_path" "-Dquoin.home=$home" dev.quoin.launcher.Named "${0##*/}" "$@"
   # Only bash can set the first word of a command line. With these options it reads no start-up file.
   if [ -d /proc/self ] && bash=$(command -v bash); then
     set -- "$bash" --norc -pc 'exec -a "$0" "$@"' "${0##*/}" "$@"
@@ -269,6 +322,7 @@ start_java() {
     *) ! may_ignore_interrupts || ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=INT "$@" ;;
   esac
   eval "${quoin_environment:-}"
+  eval "${quoin_hidden:-}"
   use_utf8
   exec "$@"
 }

@@ -86,6 +86,47 @@ class JvmOptionsIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"QUOIN_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void onlyAProgramThatServesGetsTheAgentsAndLogs(String variable) throws IOException {
+        mockJava("env", "printf '%s\\n' $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS");
+        Files.writeString(home.resolve("env/release"), "JAVA_VERSION=\"25.0.2\"\n");
+        Path file = Files.writeString(home.resolve("member.options"), "-agentlib:jdwp=address=1\n");
+        String given = "-Dfirst=kept -Dcom.sun.management.jmxremote.port=member \"-javaagent:/a member.jar\""
+                + " -Xlog:gc:file=member.log -XX:StartFlightRecording=name=member @" + file + " -Dlast=kept";
+        for (String program : List.of("etcd", "etcd-operator")) {
+            assertThat(options(program, "env", Map.of(variable, given))).contains(given.split(" ", -1));
+        }
+        for (String program : List.of("etcd --version", "etcdctl", "etcdutl", "etcdhelper", "quoin")) {
+            boolean reads = !program.equals("etcdctl") || !variable.startsWith("QUOIN");
+            assertThat(options(program, "env", Map.of(variable, given)))
+                    .as(program)
+                    .filteredOn(option -> option.contains("member") || option.endsWith("=kept"))
+                    .isEqualTo(reads ? List.of("-Dfirst=kept", "-Dlast=kept") : List.of());
+        }
+    }
+
+    @Test
+    void aToolGetsAnAgentFromItsOwnVariable() throws IOException {
+        Map<String, String> variables = Map.of("QUOIN_TOOL_OPTS", "-javaagent:a", "QUOIN_ETCDCTL_OPTS", "-javaagent:b");
+        assertThat(options("quoin", "25", variables)).contains("-javaagent:a");
+        assertThat(options("etcdctl", "25", variables)).contains("-javaagent:b");
+        assertThat(options("etcd", "25", variables)).noneMatch(option -> option.contains("javaagent"));
+    }
+
+    @Test
+    void everyProgramKeepsItsTemporaryFilesInTmpdir() throws IOException {
+        String directory = Files.createDirectories(home.resolve("t m p")).toString();
+        for (String program : PROGRAMS) {
+            assertThat(options(program, "25", Map.of("TMPDIR", directory))).contains("-Djava.io.tmpdir=" + directory);
+        }
+        for (Map<String, String> variables : List.of(
+                Map.of("TMPDIR", directory + "/absent"),
+                Map.of("TMPDIR", directory, "JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=/own"))) {
+            assertThat(options("etcd", "25", variables)).noneMatch(option -> option.contains("tmpdir"));
+        }
+    }
+
     @Test
     void readsTheOptionFilesThatTheUserNames() throws IOException {
         Path file = Files.writeString(home.resolve("options"), "# -XX:+UsePerfData\n\"-XX:+UseZGC\"\n");

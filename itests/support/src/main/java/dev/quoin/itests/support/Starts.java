@@ -20,11 +20,13 @@ public final class Starts {
         if (DIRECTORY != null) {
             String option = "-Xlog:class+load:file=" + DIRECTORY + "/" + testClass() + ".%p.%t:none:filecount=0";
             append(command, "QUOIN_JAVA_OPTS", option);
+            append(command, "QUOIN_TOOL_OPTS", option);
             // Any log option replaces this default of bin/etcdctl, which keeps the JVM's warnings out of its output.
             append(command, "QUOIN_ETCDCTL_OPTS", "-Xlog:disable " + option);
         }
         if (AGENTS != null) {
             append(command, "QUOIN_JAVA_OPTS", AGENTS);
+            append(command, "QUOIN_TOOL_OPTS", AGENTS);
         }
         return command;
     }

@@ -57,6 +57,12 @@ final class Program {
         if (locale != null) {
             environment.compute("LC_ALL", (name, value) -> locale.isEmpty() ? null : locale);
         }
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "QUOIN_JAVA_OPTS")) {
+            String options = environment.remove("QUOIN_SAVED_" + name);
+            if (options != null) {
+                environment.put(name, options);
+            }
+        }
         environment.remove("QUOIN_TERMINAL");
         environment.remove(DESCRIPTORS);
         environment.remove(WindowsArguments.VARIABLE);
