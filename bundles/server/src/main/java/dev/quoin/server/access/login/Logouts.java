@@ -1,9 +1,6 @@
 package dev.quoin.server.access.login;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
@@ -25,7 +22,7 @@ import java.util.regex.Pattern;
  * empty user name, which etcd and earlier releases apply as a failed login, and which changes no replicated state. Its {@code
  * simple_token} is {@code logout <digests> <user>}, with the SHA-256 of each token's core, separated by commas.
  *
- * <p>Each member keeps them in {@link Bucket#LOCAL}, in one record for each user. A database image lacks that bucket, so a member
+ * <p>Each member keeps them in its {@link LogoutRecords}, one for each user. A database image lacks those, so a member
  * that has sent a snapshot proposes {@linkplain #entries all its logouts} again.
  */
 public final class Logouts {
@@ -36,6 +33,8 @@ public final class Logouts {
 
     /** Each set has the oldest digest first, and is never changed. */
     private final Map<String, Set<String>> digests = new ConcurrentHashMap<>();
+
+    private final LogoutRecords records = new LogoutRecords(digests);
 
     public static InternalRaftRequest.Builder entry(String user, String token) {
         return entryOf(user, Set.of(digest(token)));
@@ -61,38 +60,25 @@ public final class Logouts {
             return false;
         }
         add(fields.group(2), List.of(fields.group(1).split(",", -1)));
-        write(txn, fields.group(2));
+        records.write(txn, fields.group(2));
         return true;
     }
 
-    /** Adds the logouts that a store has of some users. */
+    /** Adds the logouts that a store has of its users. */
     public void load(StateStore store, Collection<String> users) throws BackendException {
-        for (String user : users) {
-            byte[] stored = store.get(Bucket.LOCAL, key(user));
-            if (stored != null) {
-                add(user, List.of(new String(stored, US_ASCII).split(" ", -1)));
-            }
-        }
+        records.open(store, users, this::add);
     }
 
     /** Takes the logouts of a snapshot's users along into its store, which has the sender's only if it came as the engine's files. */
     public void moveTo(StateStore next, Collection<String> users) throws BackendException {
         digests.keySet().retainAll(Set.copyOf(users));
         load(next, users);
-        if (!digests.isEmpty()) {
-            StoreTxn txn = next.begin();
-            try {
-                digests.keySet().forEach(user -> write(txn, user));
-            } finally {
-                txn.end();
-            }
-        }
     }
 
     /** Drops the logouts of a user that has been deleted. */
     public void forget(StoreTxn txn, String user) {
         if (digests.remove(user) != null) {
-            txn.delete(Bucket.LOCAL, key(user));
+            records.delete(txn, user);
         }
     }
 
@@ -108,18 +94,6 @@ public final class Logouts {
             ended.remove(ended.iterator().next());
         }
         digests.put(user, ended);
-    }
-
-    private void write(StoreTxn txn, String user) {
-        txn.put(
-                Bucket.LOCAL,
-                key(user),
-                String.join(" ", digests.getOrDefault(user, Set.of())).getBytes(US_ASCII));
-    }
-
-    /** A user's name may be longer than an engine's keys. */
-    private static byte[] key(String user) {
-        return ("logouts-" + Sessions.digest(user)).getBytes(US_ASCII);
     }
 
     private static String digest(String token) {

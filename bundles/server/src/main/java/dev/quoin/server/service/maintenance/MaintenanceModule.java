@@ -3,6 +3,7 @@ package dev.quoin.server.service.maintenance;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.shares.MemoryShare;
+import dev.quoin.server.access.login.LogoutRecords;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.ApplyTimes;
 import dev.quoin.server.apply.HeapLimit;
@@ -65,6 +66,7 @@ public final class MaintenanceModule {
 
     /** Schedules the checks of free space and of orphaned alarms, which run only while {@code ready} is true. */
     public void start(BooleanSupplier ready) {
+        LogoutRecords.eraseHashedNames(member.store(), pipeline.workers()::maintain);
         HeapLimit heap = member.quota().heapLimit();
         SpaceWatch space = new SpaceWatch(
                 new PacedFreeSpace(

@@ -1,11 +1,15 @@
 package dev.quoin.server.access.login;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
 import dev.quoin.server.fixture.MapStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +101,61 @@ class LogoutsTest {
         assertThat(other.contains("ann", SIMPLE)).isTrue();
         assertThat(other.contains("bob smith", SIMPLE)).isTrue();
         assertThat(other.contains("bob smith", JWT)).isFalse();
+    }
+
+    @Test
+    void noKeyDependsOnAName() throws IOException {
+        logOut("ann", JWT);
+        logOut("bob", JWT);
+        assertThat(keys()).containsExactly("logouts/0", "logouts/1");
+
+        StoreTxn txn = store.begin();
+        logouts.forget(txn, "ann");
+        txn.end();
+        assertThat(keys()).containsExactly("logouts/0");
+        assertThat(startedOn(store).contains("bob", JWT)).isTrue();
+        assertThat(startedOn(store).contains("ann", JWT)).isFalse();
+    }
+
+    /** As after going back to 2.0.0, where bob has logged out again and cid was deleted. */
+    @Test
+    void theRecordsOfRelease200CountAndAreErasedOnce() throws IOException {
+        logOut("cid", JWT);
+        logOut("bob", JWT);
+        StoreTxn txn = store.begin();
+        for (String user : List.of("ann", "bob")) {
+            txn.put(
+                    Bucket.LOCAL,
+                    ("logouts-" + Sessions.digest(user)).getBytes(UTF_8),
+                    (Sessions.digest("other") + " " + Sessions.digest("abcdefghijklmnop")).getBytes(UTF_8));
+        }
+        txn.end();
+
+        List<Runnable> tasks = new ArrayList<>();
+        for (int start = 0; start < 2; start++) {
+            Logouts started = startedOn(store);
+            assertThat(started.contains("ann", SIMPLE)).isTrue();
+            assertThat(started.contains("bob", SIMPLE)).isTrue();
+            assertThat(started.contains("bob", JWT)).isTrue();
+            assertThat(started.contains("cid", JWT)).isFalse();
+            LogoutRecords.eraseHashedNames(store, tasks::add);
+        }
+        assertThat(tasks).as("a start that was cut short is made up for").hasSize(2);
+        tasks.get(1).run();
+        assertThat(keys()).containsExactly("logouts/0", "logouts/1");
+        LogoutRecords.eraseHashedNames(store, tasks::add);
+        assertThat(tasks).hasSize(2);
+    }
+
+    private List<String> keys() throws IOException {
+        List<String> keys = new ArrayList<>();
+        try (BackendSnapshot state = store.pin();
+                BackendSnapshot.Cursor records = state.scan(Bucket.LOCAL, new byte[0], null)) {
+            while (records.next()) {
+                keys.add(new String(records.key(), UTF_8));
+            }
+        }
+        return keys;
     }
 
     private static Logouts startedOn(MapStore stored) throws IOException {
