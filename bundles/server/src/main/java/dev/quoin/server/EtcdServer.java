@@ -21,6 +21,7 @@ import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.IndexSaver;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.StateChecks;
+import dev.quoin.server.bootstrap.Takeover;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.LevelSettings;
@@ -73,6 +74,7 @@ final class EtcdServer implements AutoCloseable {
     private final ClusterMeters clusterMeters;
     private final ActiveBackend backend;
     private final LogRefill refill;
+    private final Takeover takeover;
     private final @Nullable IndexSaver indexSaver;
     private volatile boolean closed;
 
@@ -89,6 +91,7 @@ final class EtcdServer implements AutoCloseable {
         this.observer = observer;
         level = release.level();
         backend = dependencies.backend();
+        takeover = new Takeover(options.directory(), dependencies, checkpoints, booted.snapshot());
 
         LevelSettings settings = new LevelSettings(options, level);
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options, checks);
@@ -160,6 +163,12 @@ final class EtcdServer implements AutoCloseable {
 
     /** Starts the executors and the timers; the member elects itself at once if it is the only voter. */
     void start() {
+        try {
+            takeover.complete(state.store(), state.tree());
+        } catch (IOException e) {
+            events.fatal("cannot complete the takeover of etcd's directory", e);
+            return;
+        }
         state.membership().versions().logCapabilities();
         // This begins the switch to a changed --storage-backend, which a start that is refused must not do.
         state.current().checkpointBy(new StoreOwner(consensus, Objects.requireNonNull(quota.heapLimit())));

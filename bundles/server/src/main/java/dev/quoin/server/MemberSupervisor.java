@@ -13,6 +13,7 @@ import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.ListedPlace;
 import dev.quoin.server.bootstrap.ProvidersMissingException;
+import dev.quoin.server.bootstrap.StartRollback;
 import dev.quoin.server.config.ListedEntry;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -191,7 +192,11 @@ final class MemberSupervisor {
             return;
         }
         EtcdServer opened = SafeCaller.<@Nullable EtcdServer, RuntimeException>call(run::open, failure -> {
-            DIRECTORY.release();
+            try {
+                run.rollback.run();
+            } finally {
+                DIRECTORY.release();
+            }
             run.notOpened(failure);
             return null;
         });
@@ -201,7 +206,7 @@ final class MemberSupervisor {
         notifier.opened();
         run.step("waiting for the ports to open");
         if (!conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
-            stop(opened, NextMember.NONE, () -> {});
+            stop(opened, NextMember.NONE, run.rollback);
         } else {
             submit(conditions::reportUnstartedEndpoint, UnstartedEndpoint.PATIENCE_MILLIS);
         }
@@ -257,6 +262,7 @@ final class MemberSupervisor {
         private volatile @Nullable ProviderRun providers;
         private volatile long openedIndex;
         private volatile Runnable withdraw = () -> {};
+        private volatile Runnable rollback = () -> {};
 
         Run(MemberOptions startOptions) {
             this.startOptions = startOptions;
@@ -315,6 +321,7 @@ final class MemberSupervisor {
             step("reading the data directory");
             present.checkFiles(dependencies);
             ListedPlace found = search();
+            rollback = StartRollback.before(startOptions, dependencies)::run;
             if (!dependencies.logs().exists(startOptions.directory().wal())) {
                 boolean searches =
                         found != null || dependencies.discovery().joinSettings().isSet();

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Disk;
+import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.RecordingMeters;
 import dev.quoin.mvcc.SmallStores;
@@ -9,6 +10,7 @@ import dev.quoin.raft.RaftCores;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.bootstrap.Takeover;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -45,7 +47,12 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 new Random(0),
                 null);
         Checkpoints checkpoints = new Checkpoints(options.directory(), disk, dependencies.images());
-        return new OpenedDirectory(new Bootstrap(options, dependencies, checkpoints, () -> false).boot(null));
+        Booted booted = new Bootstrap(options, dependencies, checkpoints, () -> false).boot(null);
+        return SafeCaller.closeOnFailure(booted, () -> {
+            new Takeover(options.directory(), dependencies, checkpoints, booted.snapshot())
+                    .complete(booted.store(), booted.tree());
+            return new OpenedDirectory(booted);
+        });
     }
 
     @Override

@@ -11,8 +11,12 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.peer.SnapshotSink;
+import dev.quoin.api.raft.ConfChange;
+import dev.quoin.api.raft.ConfChangeType;
+import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.env.SystemClock;
@@ -28,8 +32,10 @@ import dev.quoin.server.fixture.FlippedBits;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
+import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.snapshot.ReceivedDatabases;
 import dev.quoin.snapshot.BboltImages;
+import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.wal.SegmentedLogs;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -40,12 +46,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A directory as etcd leaves it: a log that begins behind a {@code .snap}, and beside that a {@code db} that has or has not
@@ -182,6 +191,84 @@ final class TakenOverDirectoryTest {
             member.ready.get(30, TimeUnit.SECONDS);
             assertThat(member.get("k99")).isEqualTo(VALUE);
         }
+    }
+
+    @Test
+    void ofANewerEtcdIsRefusedBeforeTheImportWithoutTheAdviceOfALevel() throws Exception {
+        setClusterVersion("3.8.0");
+        write(newest, DATABASE);
+        List<String> before = disk.list(SNAP);
+        assertThatThrownBy(() -> open(new KeptBackend()).close())
+                .isInstanceOf(BootException.class)
+                .hasMessageContaining("no level above 3.7")
+                .hasMessageNotContaining("--compatibility-level");
+        assertThat(disk.list(SNAP)).containsAll(before).noneMatch(name -> name.endsWith(".checkpoint"));
+    }
+
+    /** The buckets are ahead of the snapshot, and the replay must end at their membership. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void isTakenOverWithoutAV2Tree(boolean hasFile) throws Exception {
+        WiredPeers network = new WiredPeers(new SystemClock());
+        Map<String, Object> settings = settings();
+        settings.put("snapshot$_$count", 1_000L);
+        List<ClusterMember> members;
+        try (WiredMember first = WiredMember.start(disk, network, newest, settings)) {
+            first.ready.get(30, TimeUnit.SECONDS);
+            assertThat(changeMembership(first, ConfChangeType.ADD_LEARNER_NODE, 2))
+                    .isTrue();
+            assertThat(changeMembership(first, ConfChangeType.ADD_LEARNER_NODE, 3))
+                    .isFalse();
+            assertThat(changeMembership(first, ConfChangeType.REMOVE_NODE, 2)).isTrue();
+            members = first.member.state().membership().members();
+        }
+        setClusterVersion("3.7.0");
+        write(newest, DATABASE);
+        DurableSnapshotFiles files = new DurableSnapshotFiles(disk, new SystemClock());
+        SnapshotMetadata point = files.newestStored(SNAP, new SegmentedLogs(disk, new SystemClock()).marks(WAL))
+                .orElseThrow()
+                .metadata();
+        for (String name : disk.list(SNAP)) {
+            if (!name.equals("db")) {
+                disk.delete(SNAP.resolve(name));
+            }
+        }
+        if (hasFile) {
+            files.save(SNAP, point, StoredBytes.of(new byte[0]));
+        }
+
+        settings.put("compatibility$_$level", "3.7");
+        KeptBackend backend = new KeptBackend();
+        for (int start = 0; start < 2; start++) {
+            try (WiredMember member = WiredMember.start(disk, network, backend, settings)) {
+                member.ready.get(30, TimeUnit.SECONDS);
+                assertThat(member.get("k99")).isEqualTo(VALUE);
+                assertThat(member.member.state().membership().members()).isEqualTo(members);
+                assertThat(disk.list(SNAP)).contains("db.imported").doesNotContain("db");
+            }
+        }
+    }
+
+    private static boolean changeMembership(WiredMember member, ConfChangeType type, long id) throws Exception {
+        String subject = "{\"id\":" + id + ",\"peerURLs\":[\"http://b:1\"],\"isLearner\":true}";
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
+        member.member
+                .services()
+                .pipeline()
+                .proposals()
+                .propose(
+                        proposal -> ConfChange.single(proposal, type, id, subject.getBytes(StandardCharsets.UTF_8)),
+                        outcome -> applied.complete(outcome.failure() == null));
+        return applied.get(30, TimeUnit.SECONDS);
+    }
+
+    private void setClusterVersion(String version) throws IOException {
+        StoreTxn txn = newest.open(SNAP).begin();
+        txn.put(
+                Bucket.CLUSTER,
+                "clusterVersion".getBytes(StandardCharsets.UTF_8),
+                version.getBytes(StandardCharsets.UTF_8));
+        txn.end();
     }
 
     private static void enableAuthentication(KeptBackend backend) throws IOException {

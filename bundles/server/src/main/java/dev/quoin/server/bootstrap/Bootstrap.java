@@ -1,5 +1,6 @@
 package dev.quoin.server.bootstrap;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.BootstrapPeer;
@@ -281,6 +282,9 @@ public final class Bootstrap {
         StateStore store = built.store();
         WriteAheadLog log = null;
         try {
+            try (BackendSnapshot pinned = store.pin()) {
+                StateChecks.checkDatabase(pinned, options, dependencies);
+            }
             Booted booted = openLog(plan, store);
             log = booted.log();
             replacement.finish(plan, store, booted.snapshot().index());

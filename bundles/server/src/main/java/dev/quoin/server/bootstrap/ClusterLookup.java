@@ -224,7 +224,6 @@ public final class ClusterLookup {
 
     /** The highest cluster version that this member can serve: that of the requested release, or else of the newest. */
     public static Version highest(Optional<EtcdRelease> requested) {
-        EtcdRelease[] releases = EtcdRelease.values();
-        return requested.orElse(releases[releases.length - 1]).version().cluster();
+        return requested.orElse(EtcdRelease.newest()).version().cluster();
     }
 }

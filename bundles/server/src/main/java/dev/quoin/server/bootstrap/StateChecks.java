@@ -1,5 +1,6 @@
 package dev.quoin.server.bootstrap;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.v2store.V2Exception;
@@ -51,17 +52,29 @@ public final class StateChecks implements SnapshotChecks {
         this.v2Stage = lacksV2(release.version()) && !given.equals(SKIP_CHECK) ? "write-only" : given;
     }
 
-    /** Checks the member's directory, with the v2 tree as it is after the committed entries. */
+    /** Checks the cluster version and authentication of a database. Call it before that is imported, and before the log is changed. */
+    static void checkDatabase(BackendSnapshot database, MemberOptions options, MemberDependencies dependencies)
+            throws IOException, BootException {
+        try {
+            // A member without a level takes that of its data, if there is such a level.
+            VersionState.checkStored(database, options.requestedRelease().orElse(EtcdRelease.newest()));
+        } catch (InvalidDowngradeException e) {
+            throw new BootException(String.valueOf(e.getMessage()), e);
+        }
+        if (dependencies.auth() == null) {
+            AbsentAuthStore.refuseEnabled(database);
+        }
+    }
+
+    /** Checks the v2 tree of the member's directory, as it is after the committed entries. */
     public void checkDirectory(Booted booted) throws IOException, BootException {
         try {
-            VersionState.checkStored(booted.store(), release);
             if (!v2Stage.equals(NOT_YET)) {
                 checkV2Data(committedTree(booted), VersionState.storedVersion(booted.store()));
             }
-        } catch (InvalidDowngradeException | RefusedStateException e) {
+        } catch (RefusedStateException e) {
             throw new BootException(String.valueOf(e.getMessage()), e);
         }
-        checkAuth(booted.store());
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
@@ -18,6 +20,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.RebuildAdvice;
+import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
 import dev.quoin.server.snapshot.ReceivedDatabases;
@@ -98,7 +101,28 @@ public final class StoragePlanner {
             return Optional.empty();
         }
         Optional<StoredSnapshot> newest = snapshots.newestStored(directory.snap(), List.of(mark.get()));
+        if (newest.isEmpty() && needsNoSnapshotFile()) {
+            SnapshotMetadata point = new SnapshotMetadata(
+                    SnapshotMetadata.EMPTY.confState(),
+                    mark.get().index(),
+                    mark.get().term());
+            return Optional.of(new StoredSnapshot(point, StoredBytes.of(new byte[0])));
+        }
         return newest.isPresent() ? newest : snapshots.newestStored(directory.snap(), logs.marks(directory.wal()));
+    }
+
+    /** etcd 3.7 reads no {@code .snap} file, and 3.8 writes none. {@link MissingTree} takes what it would hold from the database. */
+    private boolean needsNoSnapshotFile() throws IOException {
+        if (!directory.hasEtcdDatabase(disk)) {
+            return false;
+        }
+        try (BackendSnapshot database = images.read(directory.etcdDatabase())) {
+            return VersionState.storedVersion(database)
+                    .filter(version -> version.minor() >= 7)
+                    .isPresent();
+        } catch (DamagedImageException e) {
+            return false;
+        }
     }
 
     private StoragePlan withBackend(Optional<StoredSnapshot> newest, boolean withLog)

@@ -12,7 +12,6 @@ import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.common.datadir.DataLayout;
 import dev.quoin.common.errors.SafeCaller;
 import dev.quoin.os.FailureText;
-import dev.quoin.server.access.policy.AbsentAuthStore;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.config.DataDirectory;
@@ -127,8 +126,9 @@ final class StoreReplacement {
         }
     }
 
-    /** Checks an image that this member did not write, and makes durable what must precede its import. */
+    /** Checks an image, and makes durable what must precede its import. */
     private void accept(StoragePlan plan, BackendSnapshot image) throws IOException, BootException {
+        StateChecks.checkDatabase(image, options, dependencies);
         long reached = ConsistentIndex.read(image);
         String behind = "the database " + plan.file() + " ends at index " + reached + ", before the newest snapshot at "
                 + plan.index();
@@ -139,13 +139,8 @@ final class StoreReplacement {
             }
             new ReplacedData(directory, disk).keep(reached);
             stateFile.update(state -> state.withRebuiltTo(reached));
-        } else if (plan.source() == Source.ETCD_DATABASE) {
-            if (dependencies.auth() == null) {
-                AbsentAuthStore.refuseEnabled(image);
-            }
-            if (reached < plan.index()) {
-                throw new BootException(behind + "; start etcd once on this directory first");
-            }
+        } else if (plan.source() == Source.ETCD_DATABASE && reached < plan.index()) {
+            throw new BootException(behind + "; start etcd once on this directory first");
         }
     }
 
@@ -243,7 +238,8 @@ final class StoreReplacement {
     }
 
     /**
-     * Switches to the store that {@link #build} returned, and then removes the copies that it makes obsolete.
+     * Switches to the store that {@link #build} returned, and then removes the copies that it makes obsolete. Those of etcd are left to
+     * {@link Takeover}.
      *
      * @param start the index from which the log was opened; a repair may have moved it past the plan's
      */
@@ -252,24 +248,15 @@ final class StoreReplacement {
             disk.delete(directory.keptIndex());
             dependencies.backend().activate(store);
         }
-        if (received.has(plan.index()) && plan.source() != Source.FETCHED_DATABASE) {
-            received.taken(plan.index(), checkpoints);
+        boolean hasEtcdDatabase = directory.hasEtcdDatabase(disk);
+        if (plan.source() == Source.FETCHED_DATABASE) {
+            received.deleteUpTo(EVERY_INDEX);
+        } else if (!hasEtcdDatabase) {
+            received.settle(plan.index(), checkpoints);
+        } else if (plan.source() == Source.ETCD_DATABASE) {
+            checkpoints.deleteBefore(plan.index());
         }
-        // Raft never accepted the other snapshots.
-        received.deleteUpTo(EVERY_INDEX);
-        if (directory.hasEtcdDatabase(disk)) {
-            // If it kept its name, this stale database would be imported again should the backend be lost.
-            Path imported = directory.snap().resolve("db.imported");
-            // An etcd that was started by mistake leaves a database too, which must not replace the imported one.
-            Path kept = plan.source() == Source.ETCD_DATABASE || !disk.exists(imported)
-                    ? imported
-                    : directory.snap().resolve("db.set-aside");
-            LOG.atInfo()
-                    .addKeyValue("path", directory.etcdDatabase())
-                    .log("renaming etcd's database to " + kept.getFileName());
-            rename(directory.etcdDatabase(), kept);
-            checkpoints.deleteBefore(plan.source() == Source.ETCD_DATABASE ? plan.index() : 0);
-        } else if (disk.exists(directory.etcdDatabase())) {
+        if (!hasEtcdDatabase && disk.exists(directory.etcdDatabase())) {
             disk.delete(directory.etcdDatabase());
         }
         if (plan.source() == Source.FETCHED_DATABASE) {

@@ -10,6 +10,10 @@
  *
  * <h2>Refused states</h2>
  *
+ * <p>A start that is refused leaves the directory as it was. The cluster version and authentication are checked before an
+ * import, a repair or a forced new cluster. For the refusals that come later, {@code Takeover} renames etcd's database only
+ * when the member begins to run, and {@code StartRollback} removes what a first start has created.
+ *
  * <p>{@code StateChecks} decides whether the member may run with a state. It checks the directory at the start, and
  * what comes from a leader at these moments:
  *

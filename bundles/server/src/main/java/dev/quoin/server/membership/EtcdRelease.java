@@ -43,6 +43,11 @@ public enum EtcdRelease {
         return of(level.minor()).orElseThrow();
     }
 
+    /** The highest level that this release of Quoin has. */
+    public static EtcdRelease newest() {
+        return values()[values().length - 1];
+    }
+
     /** The full version, such as 3.4.23. */
     public Version version() {
         return announced;

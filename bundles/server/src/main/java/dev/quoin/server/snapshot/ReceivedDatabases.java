@@ -31,6 +31,7 @@ public final class ReceivedDatabases {
     private static final String STORE = ".snap.store";
     static final String UNFINISHED = "tmp";
     private static final int INDEX_DIGITS = 16;
+    private static final long EVERY_INDEX = -1;
 
     /** An engine's files may be this many times as large as the bbolt file that they are filled from. */
     private static final int ENGINE_OVERHEAD = 2;
@@ -153,6 +154,14 @@ public final class ReceivedDatabases {
         }
         checkpoints.deleteBefore(index);
         deleteUpTo(index);
+    }
+
+    /** At a start, takes the database of the snapshot that the log continues. Raft never accepted the others, which are deleted. */
+    public void settle(long index, Checkpoints checkpoints) throws IOException {
+        if (has(index)) {
+            taken(index, checkpoints);
+        }
+        deleteUpTo(EVERY_INDEX);
     }
 
     /** Deletes the databases of the snapshots up to an index. */
