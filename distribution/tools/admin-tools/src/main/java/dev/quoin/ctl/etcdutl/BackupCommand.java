@@ -112,7 +112,7 @@ final class BackupCommand extends OfflineCommand {
         EditedDatabase database = new EditedDatabase(stored);
         Optional<NewDirectory.Start> snapshot = Optional.empty();
         if (start.isPresent()) {
-            V2Store tree = source.v2Stores().recover(start.get().data());
+            V2Store tree = source.tree(start);
             cluster.writeTo(tree);
             database.replaceMembers(cluster);
             SnapshotMetadata at = new SnapshotMetadata(

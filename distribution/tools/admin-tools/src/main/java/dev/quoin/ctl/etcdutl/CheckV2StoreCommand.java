@@ -31,8 +31,7 @@ final class CheckV2StoreCommand extends OfflineCommand {
         StoppedMember.requireStopped(member);
         Optional<StoredSnapshot> snapshot = member.snapshots()
                 .newestStored(member.snapDirectory(), member.logs().marks(member.walDirectory()));
-        boolean inTree = snapshot.isPresent()
-                && hasData(member.v2Stores().recover(snapshot.get().data()));
+        boolean inTree = hasData(member.tree(snapshot));
         boolean inLog = false;
         try (WriteAheadLog log = member.logs().open(member.walDirectory(), StoppedMember.mark(snapshot))) {
             for (Entry entry : log.takeContent().entries()) {

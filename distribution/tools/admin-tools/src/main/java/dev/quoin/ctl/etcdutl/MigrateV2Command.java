@@ -61,9 +61,7 @@ final class MigrateV2Command extends OfflineCommand {
         OfflineMember member = directories.member().requireReadable();
         try (StoppedMember stopped = StoppedMember.open(member)) {
             Optional<StoredSnapshot> snapshot = stopped.snapshot();
-            V2Store tree = snapshot.isPresent()
-                    ? member.v2Stores().recover(snapshot.get().data())
-                    : member.v2Stores().create();
+            V2Store tree = member.tree(snapshot);
             List<Entry> entries = stopped.takeLog().entries();
             member.replay(tree, entries);
             List<V2Node> nodes = nodes(tree);

@@ -7,7 +7,6 @@ import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredSnapshot;
-import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -44,7 +43,6 @@ final class WriteBack {
     private final OfflineMember member;
     private final WriteAheadLogs logs;
     private final DatabaseImages images;
-    private final V2Stores trees;
     private final Path snap;
     private final Path wal;
     private final @Nullable ClusterVersion target;
@@ -55,7 +53,6 @@ final class WriteBack {
         this.disk = member.disk();
         this.logs = member.logs();
         this.images = member.images();
-        this.trees = member.v2Stores();
         this.snap = member.snapDirectory();
         this.wal = member.walDirectory();
         this.target = target;
@@ -127,7 +124,7 @@ final class WriteBack {
             throws IOException, CommandException {
         HighestVersion highest = new HighestVersion();
         if (start.isPresent()) {
-            highest.of(trees.recover(start.get().data()));
+            highest.of(member.tree(start));
         }
         if (state.database() != null) {
             highest.of(state.database());

@@ -269,6 +269,13 @@ public final class OfflineMember {
         return new ReplicatedTrees(clock);
     }
 
+    /** The v2 tree of a snapshot. It is empty without a snapshot, and for one that came from etcd 3.8. */
+    public V2Store tree(Optional<StoredSnapshot> snapshot) throws IOException {
+        return snapshot.isPresent() && MemberFiles.hasTree(snapshot.get())
+                ? v2Stores().recover(snapshot.get().data())
+                : v2Stores().create();
+    }
+
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */
     public void replay(V2Store tree, List<Entry> entries) throws IOException {
         files().replay(tree, entries);
