@@ -188,8 +188,8 @@ class LevelFlagsTest {
     }
 
     @Test
-    void acceptsTheGatesOf37() throws IOException {
-        assertThat(at("3.7", "--feature-gates=FastLeaseKeepAlive=false,PriorityRequest=true")
+    void acceptsTheGatesOf37And38() throws IOException {
+        assertThat(at("3.7", "--feature-gates=FastLeaseKeepAlive=false,PriorityRequest=true,NonBlockingDefrag=true")
                         .plan())
                 .isPresent();
     }

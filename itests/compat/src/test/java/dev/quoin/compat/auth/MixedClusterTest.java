@@ -1,5 +1,6 @@
 package dev.quoin.compat.auth;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
@@ -14,7 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,25 +102,51 @@ class MixedClusterTest {
         }
     }
 
+    /** etcd 3.4 would store an empty password for an entry that has only the hash. */
     @Test
-    void aPasswordWaitsUntilAllMembersOfANewClusterHaveStarted() throws IOException {
+    void aQuorumTakesAPasswordAsItsHashAndALateFounderOf34NeverServes() throws IOException {
+        String password = "a marked password";
         List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD);
         try (Cluster cluster =
                 Cluster.of(directory, kinds, member -> member.embedded().flags("--bcrypt-cost=4"))) {
             Server first = cluster.member(0).at(Release.named("3.5")).launch();
             cluster.member(1).at(Release.named("3.5")).launch();
             first.awaitAnswer("/version", "\"etcdcluster\":\"3.0.0\"");
-            Server late = cluster.member(2);
             try (Rpcs quoin = new Rpcs(first)) {
-                CompletableFuture<String> enabled = CompletableFuture.supplyAsync(() -> quoin.enable("r"));
-                late.launch();
-                enabled.join();
+                String root = quoin.enable(password);
+                Server late = cluster.member(2).launch();
+                Await.until(
+                        "the refusal of the late member",
+                        () -> late.log().matches("(?s).*(invalid downgrade|cannot be downgraded).*"));
+                assertThat(quoin.outcome(root, "KV/Put", "key: 'k'")).startsWith("OK");
+            }
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".wal")))
+                    .hasSize(3)
+                    .allSatisfy(file -> assertThat(
+                                    Files.readString(file, ISO_8859_1).contains(password))
+                            .as("%s", file)
+                            .isFalse());
+        }
+    }
+
+    @Test
+    void aQuorumWithEtcd34TakesAPasswordInTheFormThatThisMemberNeeds() throws IOException {
+        List<Kind> kinds = List.of(Kind.QUOIN, Kind.ETCD, Kind.QUOIN);
+        try (Cluster cluster =
+                Cluster.of(directory, kinds, member -> member.embedded().flags("--bcrypt-cost=4"))) {
+            Server first = cluster.member(0).at(Release.named("3.5")).launch();
+            Server etcd = cluster.member(1).launch();
+            first.awaitAnswer("/version", "\"etcdcluster\":\"3.0.0\"");
+            try (Rpcs quoin = new Rpcs(first)) {
+                quoin.enable("r");
             }
 
             Await.until(
-                    "the login on the late member",
-                    () -> late.etcdctl("--user=root:r", "put", "k", "v").status() == 0);
-            assertThat(late.etcdctl("--user=root:wrong", "put", "k", "v").status())
+                    "the login on etcd",
+                    () -> etcd.etcdctl("--user=root:r", "put", "k", "v").status() == 0);
+            assertThat(etcd.etcdctl("--user=root:wrong", "put", "k", "v").status())
                     .isNotZero();
         }
     }
