@@ -178,7 +178,7 @@ final class ClusterController {
                     cluster, Map.of(Defaults.ANNOTATION, spec.defaults().annotation()));
         }
         try {
-            objects.ensureMemberSecrets(spec.tls());
+            objects.ensureMemberSecrets(spec);
         } catch (InvalidSpecException e) {
             // Running members keep their files, so only the steps that need a Secret are refused.
             status.invalid(String.valueOf(e.getMessage()));

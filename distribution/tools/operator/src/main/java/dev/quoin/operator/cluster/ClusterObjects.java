@@ -237,10 +237,9 @@ public final class ClusterObjects {
     }
 
     /** Checks the user's Secrets, and makes the operator's. Without them a member's pod would be accepted, but never start. */
-    public void ensureMemberSecrets(ClusterSpec.Tls tls) throws InvalidSpecException {
-        if (tls.peerCaKey()) {
-            PeerCaKeySecret.ensure(this, cluster);
-        }
+    public void ensureMemberSecrets(ClusterSpec spec) throws InvalidSpecException {
+        new PeerSecrets(this, cluster).ensure(spec);
+        ClusterSpec.Tls tls = spec.tls();
         requireSecret("spec.TLS.static.member.peerSecret", tls.peerSecret(), tls.peerCaSecret(), TlsKeys.PEER);
         requireSecret("spec.TLS.static.member.serverSecret", tls.serverSecret(), tls.clientCaSecret(), TlsKeys.SERVER);
         requireSecret(OPERATOR_SECRET, tls.operatorSecret(), tls.clientCaSecret(), TlsKeys.CLIENT);

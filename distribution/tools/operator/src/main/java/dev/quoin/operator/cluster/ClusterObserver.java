@@ -145,6 +145,6 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
                 .putObject("member")
                 .put("peerSecret", tls.peerSecret())
                 .put("serverSecret", tls.serverSecret());
-        return ClusterSpec.parse(spec, new Defaults(null, null, null, null, null, false, tls.peerCaKey(), false));
+        return ClusterSpec.parse(spec, new Defaults(null, null, null, null, null, false, tls.peerCaKey(), null, false));
     }
 }

@@ -53,7 +53,7 @@ interface EtcdAdmin extends AutoCloseable {
     /** Asks all members at once. The usage of their limits takes a scrape of all their metrics, so it is optional. */
     Survey survey(boolean usage);
 
-    /** Whether a member lists v2 keys to a client without a v2 login. */
+    /** Whether a member lists v2 keys to a client without a v2 login, or asks it for one. */
     boolean hasV2Keys(String member) throws IOException;
 
     void disarm(String via, Alarm alarm) throws IOException;

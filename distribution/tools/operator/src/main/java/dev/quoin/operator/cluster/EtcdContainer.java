@@ -21,7 +21,7 @@ final class EtcdContainer {
     static final int PEER_PORT = 2380;
     static final int METRICS_PORT = 2381;
     static final String PEER_TLS = "/etc/etcdtls/member/peer-tls";
-    static final String PEER_CA_KEY = PEER_TLS + "/" + PeerCaKeySecret.KEY;
+    static final String PEER_CA_KEY = PEER_TLS + "/" + PeerSecrets.CA_KEY;
     static final String SERVER_TLS = "/etc/etcdtls/member/server-tls";
     static final String CA_BUNDLE = "ca-bundle.crt";
 

@@ -101,9 +101,14 @@ final class MemberHttp {
         }
     }
 
+    /** A member that asks for a login has v2 users at least, whatever keys it does not show. */
     boolean hasV2Keys() throws IOException {
         Response root = get(clientUrl + "/v2/keys/");
-        return root.status() == HttpURLConnection.HTTP_OK && root.body().contains("\"nodes\":[{");
+        if (root.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
+            return true;
+        }
+        requireAnswer(root);
+        return root.body().contains("\"nodes\":[{");
     }
 
     /** Not by {@code HttpClient}, whose time limit does not cover the body. */

@@ -42,7 +42,7 @@ final class MemberVolumes {
             volumes.add(new VolumeBuilder()
                     .withName(PEER_CA_KEY)
                     .withNewSecret()
-                    .withSecretName(PeerCaKeySecret.name(cluster))
+                    .withSecretName(PeerSecrets.caKeyName(cluster))
                     .endSecret()
                     .build());
             mounts.add(mount(PEER_CA_KEY, EtcdContainer.PEER_TLS));

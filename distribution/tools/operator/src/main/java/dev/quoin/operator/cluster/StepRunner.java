@@ -123,7 +123,7 @@ final class StepRunner {
 
     /** Finds out that a pod could not be created or could not start before its member is added. */
     private void validateNewMember() throws InvalidSpecException {
-        objects.ensureMemberSecrets(seen.spec().tls());
+        objects.ensureMemberSecrets(seen.spec());
         String name = template.newName();
         Optional<PersistentVolumeClaim> claim = template.claim(name);
         if (claim.isPresent()) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param requests the CPU and memory that a member requests
  * @param spread whether members prefer nodes and zones that have no other member
  * @param peerCaKey whether members issue their peer certificates from a Secret that the operator makes
+ * @param peerSecret the Secret with a peer certificate that the operator makes, unless the spec names another
  * @param omitOperatorSecret whether the members' pods do without the operator's TLS Secret
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -38,11 +39,12 @@ public record Defaults(
         @Nullable Map<String, Quantity> requests,
         boolean spread,
         boolean peerCaKey,
+        @Nullable String peerSecret,
         boolean omitOperatorSecret) {
     public static final String ANNOTATION = EtcdCluster.GROUP + "/defaults";
 
     /** Those of coreos's operator, which a cluster keeps if an operator before 2.0 has founded it. */
-    public static final Defaults COREOS = new Defaults(null, null, null, null, null, false, false, false);
+    public static final Defaults COREOS = new Defaults(null, null, null, null, null, false, false, null, false);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -60,7 +62,8 @@ public record Defaults(
     }
 
     public Defaults withStorage(String size) {
-        return new Defaults(image, imagePullSecrets, size, compaction, requests, spread, peerCaKey, omitOperatorSecret);
+        return new Defaults(
+                image, imagePullSecrets, size, compaction, requests, spread, peerCaKey, peerSecret, omitOperatorSecret);
     }
 
     public static PersistentVolumeClaimSpec claim(String storage) {

@@ -191,7 +191,8 @@ final class SpecParser {
     private static ClusterSpec.Tls tls(@Nullable StaticTls secrets, Defaults defaults) throws InvalidSpecException {
         StaticTls given = secrets == null ? new StaticTls(null, null, null, null, null) : secrets;
         MemberSecrets member = given.member() == null ? new MemberSecrets(null, null) : given.member();
-        String peer = secret("spec.TLS.static.member.peerSecret", member.peerSecret());
+        String named = secret("spec.TLS.static.member.peerSecret", member.peerSecret());
+        String peer = named == null ? defaults.peerSecret() : named;
         String server = secret("spec.TLS.static.member.serverSecret", member.serverSecret());
         String operator = secret("spec.TLS.static.operatorSecret", given.operatorSecret());
         if (server != null && operator == null) {

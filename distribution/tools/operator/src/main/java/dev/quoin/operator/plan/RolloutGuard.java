@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * so that a rollout can repair a cluster that is already full. Outside a rollout there is never an objection.
  */
 final class RolloutGuard {
-    static final String V2_DATA = "the cluster has v2 keys, which are not served from level 3.6 on; move them to v3 and"
-            + " delete them (listings hide names that begin with _), or give them up with"
-            + " ETCD_V2_DEPRECATION=write-only-skip-check in spec.pod.etcdEnv";
+    static final String V2_DATA =
+            "the cluster has v2 keys or users, which are not served from level 3.6 on; move them to v3 and"
+                    + " delete them (listings hide names that begin with _), or give them up with"
+                    + " ETCD_V2_DEPRECATION=write-only-skip-check in spec.pod.etcdEnv";
     private static final String NO_DEPLOYMENT =
             "does not run the cluster's deployment, so its filters would end; use an image"
                     + " with deployments and keep the signer's key in spec.deployments, or give the deployment up with"

@@ -28,7 +28,7 @@ record DryRun(KubernetesClient kubernetes, EtcdCluster cluster, ClusterSpec spec
 
     /** What an earlier pass has created is not asked for again. */
     void check(Pod seed, Secret ticket) throws IOException, InvalidSpecException {
-        new ClusterObjects(kubernetes, cluster).ensureMemberSecrets(spec.tls());
+        new ClusterObjects(kubernetes, cluster).ensureMemberSecrets(spec);
         create(ticket);
         Optional<PersistentVolumeClaim> claim =
                 new MemberPods(cluster, spec).claim(seed.getMetadata().getName());

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterDefaultsTest extends ClusterFixture {
     private static final String OWN = "registry.example/tools:stable";
     private static final String PEER_FLAG = "--peer-ca-key-file=";
+    private static final String CERTIFICATE = "db-peer-certificate";
     private static final String TLS = "size: 1, TLS: {static: {member: {serverSecret: tls}, operatorSecret: tls";
 
     @BeforeEach
@@ -57,11 +58,8 @@ final class ClusterDefaultsTest extends ClusterFixture {
                 .get(0);
 
         assertThat(json(member))
-                .contains(
-                        "host.example/etcd:v3.3.18",
-                        "--listen-peer-urls=http://",
-                        defaultClass ? "claimName" : "emptyDir")
-                .doesNotContain(PEER_FLAG, "ETCD_AUTO_COMPACTION", "\"pull\"");
+                .contains("host.example/etcd:v3.3.18", defaultClass ? "claimName" : "emptyDir")
+                .doesNotContain(PEER_FLAG, "\"pull\"");
 
         hasDefaultClass = !defaultClass;
         assertThat(running("size: 1, version: v3.3.18, repository: host.example/etcd"))
@@ -70,17 +68,76 @@ final class ClusterDefaultsTest extends ClusterFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            image: 'other.example/quoin:v2.1.0'                                  | --peer-ca-key-file= | claimName
-            image: 'other.example/quoin:v1.5.0'                                  | quoin:v1.5.0        | --peer-ca-key-file=
             version: 3.5.33                                                      | quay.io/coreos/etcd | --peer-ca-key-file=
-            pod: {etcdEnv: [{name: ETCD_AUTO_COMPACTION_RETENTION, value: '0'}]} | "value":"0"         | "value":"1h"
-            pod: {etcdEnv: [{name: ETCD_PEER_AUTO_TLS, value: 'true'}]}          | claimName           | --peer-ca-key-file=
+            pod: {etcdEnv: [{name: ETCD_AUTO_COMPACTION_RETENTION, value: '0'}]} | "value":"0"         | "value":"1"
+            pod: {etcdEnv: [{name: ETCD_PEER_CA_KEY_FILE, value: /file}]}        | claimName           | --peer-ca-key-file=
             pod: {resources: {limits: {memory: 1Gi}}}                            | "memory":"1Gi"      | 200m
             pod: {antiAffinity: true}                                            | requiredDuring      | preferredDuring
             pod: {antiAffinity: false}                                           | claimName           | DuringScheduling
             """)
     void whatAManifestNamesKeepsItsMeaning(String fields, String present, String absent) {
         assertThat(json(running("size: 1, " + fields).get(0))).contains(present).doesNotContain(absent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"image: 'other.example/quoin:v2.1.0'", "image: 'shop/store:7'", "version: 3.5.33"})
+    void everyNamedImageGetsAClosedPeerPortAndTheSameDefaults(String image) {
+        assertThat(running("size: 2, " + image))
+                .map(this::json)
+                .allSatisfy(pod -> assertThat(pod)
+                        .contains("--listen-peer-urls=https://", "--peer-client-cert-auth=true", CERTIFICATE)
+                        .contains("ETCD_AUTO_COMPACTION_RETENTION", "\"cpu\":\"200m\"")
+                        .doesNotContain(PEER_FLAG));
+        assertThat(cluster.all(Secret.class)).singleElement().satisfies(secret -> {
+            assertUnowned(secret);
+            assertThat(secret.getData()).containsOnlyKeys("peer.crt", "peer.key", "peer-ca.crt");
+        });
+    }
+
+    @Test
+    void theCertificateServesAMigrationInBothDirectionsAndMayBeNamed() {
+        String etcd = "size: 1, version: 3.5.33";
+        running(etcd);
+        List<Secret> secrets = cluster.all(Secret.class);
+
+        assertThat(json(running(etcd + ", image: '" + OWN + "'").get(0))).contains(OWN, CERTIFICATE);
+        List<String> members = running(etcd);
+        assertThat(json(members.get(0))).contains("coreos/etcd", CERTIFICATE);
+        assertThat(running(etcd + ", TLS: {static: {member: {peerSecret: " + CERTIFICATE + "}}}"))
+                .isEqualTo(members);
+        assertThat(cluster.all(Secret.class)).isEqualTo(secrets);
+    }
+
+    @Test
+    void aVariableThatLeavesThePeerPortOpenIsRefused() {
+        cluster.apply("size: 1, pod: {etcdEnv: [{name: ETCD_PEER_AUTO_TLS, value: 'true'}]}");
+        cluster.settle();
+
+        assertThat(cluster.status().reason()).contains("ETCD_PEER_AUTO_TLS would leave the peer port open");
+        assertThat(cluster.all(Pod.class)).isEmpty();
+    }
+
+    @Test
+    void aRefusedClaimMakesTheClusterWaitButNotOneThatHasItsClaim() {
+        hasDefaultClass = true;
+        refusesClaims = true;
+        cluster.apply(SPEC + "size: 1");
+        cluster.settle();
+        assertThat(cluster.status().reason()).contains("spec.pod.persistentVolumeClaimSpec", "exceeded quota");
+        assertThat(cluster.all(Pod.class)).isEmpty();
+
+        refusesClaims = false;
+        cluster.pass();
+        // The first claim has used up the quota.
+        refusesClaims = true;
+        keepPending();
+        cluster.pass();
+        assertThat(String.valueOf(cluster.status().reason())).doesNotContain("exceeded quota");
+        assertThat(cluster.names(Pod.class))
+                .map(this::json)
+                .singleElement()
+                .asString()
+                .contains("claimName");
     }
 
     @Test
@@ -153,13 +210,7 @@ final class ClusterDefaultsTest extends ClusterFixture {
     void aClusterThatNeverStartedFollowsItsCorrectedManifest(boolean createdAgain) {
         cluster.apply("size: 1");
         cluster.pass();
-        Pod first = cluster.pod(cluster.names(PersistentVolumeClaim.class).get(0));
-        client.resource(first.edit()
-                        .withNewStatus()
-                        .withPhase("Pending")
-                        .endStatus()
-                        .build())
-                .updateStatus();
+        keepPending();
         if (createdAgain) {
             deleteResource();
         }
@@ -169,18 +220,33 @@ final class ClusterDefaultsTest extends ClusterFixture {
         assertThat(json(member)).contains("quay.io/coreos/etcd:v3.5.33").doesNotContain(PEER_FLAG);
     }
 
-    @Test
-    void aLostPeerSecretIsMadeAgainOnlyWhileNoMemberRuns() {
-        List<String> members = running("size: 1");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            size: 1                  | db-peer-ca-key
+            size: 1, version: 3.5.33 | db-peer-certificate
+            """)
+    void aLostPeerSecretIsMadeAgainOnlyWhileNoMemberRuns(String fields, String secret) {
+        hasDefaultClass = true;
+        List<String> members = running(fields);
         deleteAll(Secret.class);
         cluster.settle();
-        assertThat(cluster.status().reason()).contains("Secret db-peer-ca-key does not exist");
+        assertThat(cluster.status().reason()).contains("Secret " + secret + " does not exist");
         assertThat(cluster.all(Secret.class)).isEmpty();
 
         deleteAll(Pod.class);
 
-        assertThat(running("size: 1")).isEqualTo(members);
-        assertThat(cluster.names(Secret.class)).containsExactly("db-peer-ca-key");
+        assertThat(running(fields)).isEqualTo(members);
+        assertThat(cluster.names(Secret.class)).containsExactly(secret);
+    }
+
+    private void keepPending() {
+        Pod first = cluster.pod(cluster.names(PersistentVolumeClaim.class).get(0));
+        client.resource(first.edit()
+                        .withNewStatus()
+                        .withPhase("Pending")
+                        .endStatus()
+                        .build())
+                .updateStatus();
     }
 
     private void runOperator(String image) {

@@ -33,9 +33,10 @@ abstract class ClusterFixture {
     static KubernetesClient client;
     private static int namespaces;
     static volatile boolean hasDefaultClass;
+    static volatile boolean refusesClaims;
     MockCluster cluster;
 
-    /** Adds dry runs, which refuse the priority class "invalid" and fill in the default storage class. */
+    /** Adds dry runs, which refuse the priority class "invalid", may refuse claims, and fill in the default storage class. */
     private static final class Dispatcher extends KubernetesCrudDispatcher {
         Dispatcher() {
             super(List.of(context(EtcdCluster.class), context(Pod.class)));
@@ -56,6 +57,11 @@ abstract class ClusterFixture {
         public MockResponse dispatch(RecordedRequest request) {
             if (!request.getPath().contains("dryRun")) {
                 return super.dispatch(request);
+            }
+            if (refusesClaims && request.getPath().contains("persistentvolumeclaims")) {
+                return new MockResponse()
+                        .setResponseCode(403)
+                        .setBody("{\"kind\":\"Status\",\"code\":403,\"message\":\"exceeded quota\"}");
             }
             String body = request.getUtf8Body();
             if (hasDefaultClass) {
@@ -91,6 +97,7 @@ abstract class ClusterFixture {
     @BeforeEach
     void createNamespace() {
         hasDefaultClass = false;
+        refusesClaims = false;
         cluster = new MockCluster(client, "test-" + ++namespaces);
     }
 

@@ -289,7 +289,7 @@ final class ClusterReconcilerTest extends ClusterFixture {
                         "spec.compatibilityLevel: cannot skip",
                         "version: 3.7.1",
                         "spec.version: cannot skip",
-                        SPEC + "TLS: {static: {member: {peerSecret: p}}}",
+                        SPEC + "TLS: {static: {member: {serverSecret: s}, operatorSecret: o}}",
                         "spec.TLS: cannot be turned on",
                         SPEC + "pod: {priorityClassName: invalid}",
                         "spec.pod: priorityClassName")

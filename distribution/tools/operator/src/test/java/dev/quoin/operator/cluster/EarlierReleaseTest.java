@@ -8,6 +8,7 @@ import dev.quoin.operator.model.InvalidSpecException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,8 @@ final class EarlierReleaseTest extends ClusterFixture {
 
     @Test
     void keepsItsMembersAndItsUserUntilItAsksForTheDefaults() {
+        cluster.apply(SPEC + "size: 1, " + CLAIMS);
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of(Defaults.ANNOTATION, "{}")));
         String first = running(SPEC + "size: 1, " + CLAIMS).get(0);
         for (HasMetadata object : List.of(
                 cluster.pod(first), cluster.all(PersistentVolumeClaim.class).get(0))) {
@@ -55,6 +58,28 @@ final class EarlierReleaseTest extends ClusterFixture {
         MemberPods pods = new MemberPods(
                 cluster.resource(), ClusterSpec.parse(cluster.resource().getSpec(), Defaults.COREOS));
         assertThat(pods.annotations()).containsEntry(Labels.TEMPLATE, digest);
+    }
+
+    /** The annotations and digests are those of release 2.0.0, for a cluster with an open peer port and one with the CA's file. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            9276f46b-4a3c-3c76-8eda-fc44f8b7fe55 | --listen-peer-urls=http://0.0.0.0:2380 | {"storage":"13Gi","spread":true,"omitOperatorSecret":true}
+            b9c6c860-dd9a-31aa-9ae3-a5f982886ca7 | --peer-ca-key-file= | {"image":"shop/quoin:v2.0.0","storage":"13Gi","compaction":"1h","requests":{"cpu":"200m","memory":"256Mi"},"spread":true,"peerCaKey":true,"omitOperatorSecret":true}
+            """)
+    void aClusterKeepsTheDefaultsThatItHasRecorded(String digest, String flag, String defaults) {
+        String image = ", image: 'shop/quoin:v2.0.0'";
+        cluster.apply("size: 1" + image);
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of(Defaults.ANNOTATION, defaults)));
+        String first = running("size: 1" + image).getFirst();
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of()));
+
+        assertThat(running("size: 2" + image)).contains(first).map(cluster::pod).allSatisfy(pod -> {
+            assertThat(pod.getMetadata().getAnnotations())
+                    .containsEntry(Labels.TEMPLATE, digest)
+                    .containsEntry(Defaults.ANNOTATION, defaults);
+            assertThat(pod.getSpec().getContainers().getFirst().getCommand()).anyMatch(it -> it.startsWith(flag));
+        });
+        assertThat(cluster.names(Secret.class)).doesNotContain("db-peer-certificate");
     }
 
     private List<Long> users() {

@@ -41,6 +41,27 @@ final class MemberHttpTest {
         assertThat(checks.usage()).isEqualTo(Map.of(Limit.HEAP, 1.5, Limit.DISK, 1.0, Limit.QUOTA, 0.0));
     }
 
+    private static boolean hasV2Keys(int status, String body) throws IOException {
+        try (LoopbackServer member = new LoopbackServer() {
+            @Override
+            protected void handle(LoopbackServer.Request request) throws IOException {
+                request.reply(status, body);
+            }
+        }) {
+            return new MemberHttp(member.url(), null).hasV2Keys();
+        }
+    }
+
+    @Test
+    void aRefusedListingOfV2KeysIsNoEmptyOne() throws IOException {
+        assertThat(hasV2Keys(200, "{\"node\":{\"dir\":true,\"nodes\":[{\"key\":\"/a\"}]}}"))
+                .isTrue();
+        assertThat(hasV2Keys(200, "{\"node\":{\"dir\":true}}")).isFalse();
+        assertThat(hasV2Keys(404, "404 page not found")).isFalse();
+        assertThat(hasV2Keys(401, "{\"errorCode\":110}")).isTrue();
+        assertThatThrownBy(() -> hasV2Keys(500, "")).isInstanceOf(IOException.class);
+    }
+
     @Test
     void aMissingPathPassesButAnErrorDoesNot() throws IOException {
         assertThat(ask(404, "", 404, "").failures()).isEmpty();
