@@ -10,12 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The chart and a manifest that names only its size, for a user who has read nothing. */
+/** The chart and manifests that name only a size or an image, for a user who has read nothing. */
 @Tag("long")
+// One of the later tests deletes the CRD.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DefaultsScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();
@@ -76,6 +81,35 @@ final class DefaultsScenarioTest {
         assertThat(KUBERNETES.kubectl("get", "secrets", "-n", NAMESPACE)).contains("db-peer-ca-key");
     }
 
+    /** Members of both images check each other's addresses against the operator's certificate. */
+    @Test
+    @Order(1)
+    void aClusterThatNamesItsImageMigratesBehindAClosedPeerPort() throws IOException {
+        KUBERNETES.awaitOperator(NAMESPACE);
+        ManagedCluster named = KUBERNETES.cluster(NAMESPACE, "named");
+        KUBERNETES.apply(NAMESPACE, """
+                apiVersion: etcd.database.coreos.com/v1beta2
+                kind: EtcdCluster
+                metadata: {name: named}
+                spec: {size: 1, repository: registry.example/etcd, version: 3.4.23}
+                """);
+        named.awaitSteady(1);
+        try (var etcd = named.connect()) {
+            etcd.client().put("fruit", "pear").join();
+        }
+        assertRefusesStrangers("etcd", named.pods().getFirst());
+
+        for (String repository : List.of(Kubernetes.IMAGE, "registry.example/etcd")) {
+            named.patch("{\"repository\":\"" + repository + "\"}");
+            named.awaitSteady(1);
+            Pod member = named.pods().getFirst();
+            assertThat(member.getSpec().getContainers().getFirst().getImage()).startsWith(repository);
+            assertRefusesStrangers(member.getMetadata().getName(), member);
+            assertHasItsKey(named);
+        }
+        named.delete();
+    }
+
     @Test
     void anOlderChartLeavesTheCrdsAsTheyAre() throws IOException {
         Path older = Node.file("older-chart");
@@ -96,6 +130,10 @@ final class DefaultsScenarioTest {
     private void assertHasItsData(List<String> members) throws IOException {
         cluster.awaitSteady(3);
         assertThat(names(cluster.pods())).isEqualTo(members);
+        assertHasItsKey(cluster);
+    }
+
+    private static void assertHasItsKey(ManagedCluster cluster) throws IOException {
         try (var etcd = cluster.connect()) {
             assertThat(etcd.client()
                             .get("fruit")
@@ -107,11 +145,18 @@ final class DefaultsScenarioTest {
         }
     }
 
+    private static void assertRefusesStrangers(String caller, Pod member) {
+        String members = "://" + member.getStatus().getPodIP() + ":2380/members";
+        assertThat(curl(caller + "-plain", "http" + members)).doesNotContain("peerURLs");
+        assertThat(curl(caller + "-anonymous", "https" + members))
+                .contains("curl: (")
+                .doesNotContain("peerURLs");
+    }
+
     /** The last request shows that the others lacked only a certificate from the operator's Secret. */
     private static void assertPeerPortIsClosed(Pod member) {
         String members = "://" + member.getStatus().getPodIP() + ":2380/members";
-        assertThat(curl("plain", "http" + members)).doesNotContain("peerURLs");
-        assertThat(curl("anonymous", "https" + members)).contains("curl: (").doesNotContain("peerURLs");
+        assertRefusesStrangers("stranger", member);
 
         KUBERNETES.run("sh", "-ec", """
                 mkdir "$0"; cd "$0"
