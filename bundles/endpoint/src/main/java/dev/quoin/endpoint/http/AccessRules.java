@@ -1,7 +1,6 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.common.browser.WebPages;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -10,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -27,10 +27,13 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
     private static final String SAME_ORIGIN = "quoin-same-origin";
 
     /**
-     * The console's scripts are the same for everybody, and a page cannot add a header to the requests for them. They load under any
-     * name in {@code Origin}, so that the page can show why its calls are refused.
+     * The console's files are the same for everybody, and a page cannot add a header to the requests for them. They load under any
+     * name, so that the page can show why its calls are refused.
      */
-    private static final Pattern SCRIPT = Pattern.compile("/console/(?:[a-z]+/)?[A-Za-z0-9.]+\\.js");
+    private static final Pattern CONSOLE_FILE =
+            Pattern.compile("/console(?:/|/(?:[a-z]+/)?[A-Za-z0-9.]+\\.(?:html|js|css|svg))?(?:\\?.*)?");
+
+    private static final Pattern ORIGIN_OF_URL = Pattern.compile("https?://([^/]+)");
 
     private static final AsciiString ALLOW_METHODS = new AsciiString("Access-Control-Allow-Methods");
     private static final AsciiString ALLOW_ORIGIN = new AsciiString("Access-Control-Allow-Origin");
@@ -55,24 +58,39 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
      * Returns empty if the request is no web page's, or that of a page which may use this port.
      *
      * <p>A reverse proxy replaces {@code Host} by default, and without TLS a browser does not say that a request is for its page's own
-     * origin. If the page proves that instead, {@code Origin} has the name under which the browser uses the port, and must pass too.
+     * origin. If the page proves that instead, {@code Origin} has the name under which the browser uses the port, and must pass too. A GET
+     * has that name in {@code Referer}, where a page can put no other origin than its own.
      */
     Optional<WebPages.Refusal> pageRefusal(RequestHead head, boolean secure) {
-        Optional<WebPages.Refusal> refusal = pages.refusal(head, secure);
-        if (!cors || refusal.isEmpty() || refusal.get().rebound()) {
-            return refusal;
-        }
         HttpRequest request = head.message();
-        HttpHeaders headers = request.headers();
-        if (request.method().equals(HttpMethod.GET)
-                && SCRIPT.matcher(request.uri()).matches()) {
-            return pages.refusal(name -> name.equals("origin") ? null : headers.get(name), secure);
-        }
-        if (!headers.contains(SAME_ORIGIN)) {
+        Optional<WebPages.Refusal> refusal = refusal(request, head, secure);
+        if (!cors || refusal.isEmpty() || head.get("sec-fetch-site") != null) {
             return refusal;
         }
-        String used = headers.get(HttpHeaderNames.ORIGIN, "").replaceFirst("^https?://", "");
-        return pages.refusal(name -> name.equals("host") ? used : headers.get(name), secure);
+        if (request.method().equals(HttpMethod.GET)
+                && CONSOLE_FILE.matcher(request.uri()).matches()) {
+            return Optional.empty();
+        }
+        HttpHeaders headers = request.headers();
+        Matcher page = ORIGIN_OF_URL.matcher(headers.get("origin", headers.get("referer", "")));
+        if (!headers.contains(SAME_ORIGIN) || !page.lookingAt()) {
+            return refusal;
+        }
+        WebPages.Headers asSent = name -> switch (name) {
+            case "origin" -> page.group();
+            case "host" -> page.group(1);
+            default -> head.get(name);
+        };
+        return refusal(request, asSent, secure);
+    }
+
+    private Optional<WebPages.Refusal> refusal(HttpRequest request, WebPages.Headers headers, boolean secure) {
+        return pages.refusal(new WebPages.Request(
+                request.method().name(),
+                request.uri(),
+                request.protocolVersion().text(),
+                headers,
+                secure));
     }
 
     boolean admitsHost(String hostHeader) {
@@ -86,18 +104,34 @@ public record AccessRules(WebPages pages, Set<String> onlyHosts, boolean cors) {
                 + "Use TLS, or add this host to --host-whitelist.\n";
     }
 
-    /** The response body for a request of a web page that is not allowed. */
+    /**
+     * The response body for a request of a web page that is not allowed. It does not advise {@code --host-whitelist}, whose first entry
+     * would lock out every program that uses another name.
+     */
     String refusal(WebPages.Refusal refusal) {
-        if (refusal.rebound()) {
-            return refusal.text() + (equals(PEERS) ? "\n" : " Or add the name to --host-whitelist.\n");
-        }
-        return refusal.text() + (cors ? " To allow it, add its origin to --cors, as SCHEME://HOST:PORT.\n" : "\n");
+        String advice =
+                switch (refusal.cause()) {
+                    case ORIGIN -> cors ? " To allow it, add its origin to --cors, as SCHEME://HOST:PORT." : "";
+                    case NAME ->
+                        equals(PEERS) ? "" : " Or, if the name is yours, add " + origin(refusal.sent()) + " to --cors.";
+                    case PROXY ->
+                        cors
+                                ? " Or have the proxy pass on the Host header with its port, and add the proxy's origin to"
+                                        + " --cors, as http://HOST:PORT."
+                                : "";
+                };
+        return refusal.text() + advice + "\n";
+    }
+
+    /** As {@code --cors} takes it: with a port. */
+    private static String origin(String host) {
+        return "http://" + host + (host.contains(":") ? "" : ":80");
     }
 
     void addHeaders(HttpHeaders response, RequestHead request) {
         String origin = request.get("origin");
         boolean all = pages.origins().contains("*");
-        boolean browser = WebPages.isFromBrowser(request);
+        boolean browser = WebPages.mayBeOfPage(request);
         if (browser && !all && origin == null) {
             // Without TLS, a foreign page's image or script looks like a user's own request. The browser withholds it.
             response.add("Cross-Origin-Resource-Policy", "same-origin");

@@ -116,7 +116,7 @@ final class Router {
         if (page != null) {
             LOG.atWarn()
                     .addKeyValue("listener", site.listener())
-                    .addKeyValue(page.rebound() ? "host" : "origin", page.name())
+                    .addKeyValue(page.cause() == WebPages.Cause.ORIGIN ? "origin" : "host", page.sent())
                     .log("rejecting HTTP request of a web page");
             exchange.withoutCors();
             exchange.fail(403, access.refusal(page));

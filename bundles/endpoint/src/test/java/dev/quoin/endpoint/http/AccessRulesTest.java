@@ -2,11 +2,15 @@ package dev.quoin.endpoint.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.common.browser.WebPages;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +25,7 @@ class AccessRulesTest {
             passes | POST /v3/kv/put             | http://own.test      | quoin-same-origin=yes
             passes | GET /console/keys/page.js   | http://own.test:8080 | accept=*/*
             passes | GET /console/main.js        | http://page.test     | accept=*/*
-            host   | POST /v3/kv/put             | http://page.test     | quoin-same-origin=yes
+            name   | POST /v3/kv/put             | http://page.test     | quoin-same-origin=yes
             origin | POST /v3/kv/put             | http://10.0.0.1:8080 | accept=*/*
             origin | POST /v3/kv/put             | null                 | quoin-same-origin=yes
             origin | OPTIONS /v3/kv/put          | http://10.0.0.1:8080 | access-control-request-headers=quoin-same-origin
@@ -32,9 +36,51 @@ class AccessRulesTest {
             """)
     void aPageMustProveItsOriginAndUseAKnownName(String outcome, String line, String origin, String header) {
         assertThat(CLIENTS.pageRefusal(RequestHead.of(request(line, origin, header)), false)
-                        .map(refusal -> refusal.rebound() ? "host" : "origin")
+                        .map(refusal -> refusal.cause().name().toLowerCase(Locale.ROOT))
                         .orElse("passes"))
                 .isEqualTo(outcome);
+    }
+
+    /** A link or a frame has the Referer of any page, but cannot have the proof. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            passes | /console/api/members | http://own.test:8080/console/ | true
+            passes | /console/            | ''                            | false
+            passes | /console/style.css   | http://page.test/console/     | false
+            name   | /console/api/members | http://page.test/own.test     | true
+            proxy  | /console/api/members | ''                            | true
+            proxy  | /v2/keys/pear        | http://10.0.0.1/              | false
+            proxy  | /v2/keys/a.js        | ''                            | false
+            proxy  | /debug/pprof/heap    | ''                            | false
+            """)
+    void aGetProvesItsNameByItsReferer(String outcome, String path, String referer, boolean proof) {
+        HttpRequest request = get(HttpVersion.HTTP_1_0, path, "127.0.0.1:2379");
+        request.headers().add("referer", referer).add(proof ? "quoin-same-origin" : "accept", "*/*");
+        assertThat(CLIENTS.pageRefusal(RequestHead.of(request), false)
+                        .map(refusal -> refusal.cause().name().toLowerCase(Locale.ROOT))
+                        .orElse("passes"))
+                .isEqualTo(outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"store.test:2379, false", "store.test, false", "store.test:2381, true"})
+    void theAdviceForANameLetsTheBrowserInAndLocksNoProgramOut(String host, boolean metrics) {
+        RequestHead head = RequestHead.of(get(HttpVersion.HTTP_1_1, "/metrics", host));
+        AccessRules before = metrics ? CLIENTS.forMetrics() : CLIENTS;
+        WebPages.Refusal refusal = before.pageRefusal(head, false).orElseThrow();
+        Matcher advice = Pattern.compile("add (http://\\S+:\\d+) to --cors").matcher(before.refusal(refusal));
+        assertThat(advice.find()).as(before.refusal(refusal)).isTrue();
+
+        AccessRules after = AccessRules.clients(List.of(advice.group(1)), List.of(), List.of());
+        assertThat((metrics ? after.forMetrics() : after).pageRefusal(head, false))
+                .isEmpty();
+        assertThat(after.admitsHost("other.test:2379")).isTrue();
+    }
+
+    private static HttpRequest get(HttpVersion version, String path, String host) {
+        HttpRequest request = new DefaultHttpRequest(version, HttpMethod.GET, path);
+        request.headers().add("host", host).add("accept-language", "en");
+        return request;
     }
 
     @Test

@@ -25,7 +25,12 @@ final class StatusServer {
         server.setExecutor(new ThreadPoolExecutor(
                 THREADS, THREADS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_REQUESTS_MAX)));
         server.createContext("/", exchange -> {
-            var page = WebPages.NONE.refusal(exchange.getRequestHeaders()::getFirst, false);
+            var page = WebPages.NONE.refusal(new WebPages.Request(
+                    exchange.getRequestMethod(),
+                    exchange.getRequestURI().toString(),
+                    exchange.getProtocol(),
+                    exchange.getRequestHeaders()::getFirst,
+                    false));
             if (page.isPresent()) {
                 reply(exchange, 403, page.get().text() + "\n");
                 return;

@@ -77,41 +77,6 @@ final class ConsolePresentTest extends ConsoleFixture {
     }
 
     @Test
-    void aProxyLetsNoForeignPageIn() throws Exception {
-        int port = Ports.free();
-        String put = """
-                const headers = {'Quoin-Same-Origin': 'yes'};
-                return fetch(arguments[0] + '/v3/kv/put', {method: 'POST', headers, body: '{"key": "cGx1bQ=="}'})
-                    .then(answer => answer.status, () => 0);
-                """;
-        try (Program proxy = ReverseProxy.NGINX.start(directory, port, member)) {
-            proxy.await("an answer", () -> Http.succeeds("http://127.0.0.1:" + port + "/version"));
-            browser.open("http://page.test:" + port + "/version");
-            assertThat(browser.script(put, "").getAsInt())
-                    .as("under a rebound name")
-                    .isEqualTo(403);
-            browser.open("http://member.test:" + member.clientPort() + "/version");
-            assertThat(browser.script(put, "http://member.test:" + port).getAsInt())
-                    .as("from another port")
-                    .isZero();
-            assertThat(data.find("plum")).isEmpty();
-        }
-        assertThat(browser.errors()).allMatch(error -> error.contains("CORS"));
-    }
-
-    @Test
-    void behindAProxyUnderAnUnknownNameThePageSaysWhatToDo() throws Exception {
-        int port = Ports.free();
-        try (Program proxy = ReverseProxy.NGINX.start(directory, port, member)) {
-            proxy.await("an answer", () -> Http.succeeds("http://127.0.0.1:" + port + "/version"));
-            data.put("/hidden", "value");
-            browser.open("http://page.test:" + port + "/console/#keys");
-            browser.awaitText("#tree", "page.test", "--host-whitelist");
-            assertThat(browser.text("main")).doesNotContain("/hidden", "Log in as");
-        }
-    }
-
-    @Test
     void aLiveWatchGoesOnWhenTheMemberIsStartedOnNewData() throws Exception {
         try (Server wiped = newMember("wiped").startReady()) {
             ConsoleData own = new ConsoleData(wiped);

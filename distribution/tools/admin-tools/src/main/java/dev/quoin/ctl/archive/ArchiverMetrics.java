@@ -35,7 +35,12 @@ final class ArchiverMetrics {
                     0);
             server.createContext("/metrics", exchange -> {
                 try (exchange) {
-                    var refusal = WebPages.NONE.refusal(exchange.getRequestHeaders()::getFirst, false);
+                    var refusal = WebPages.NONE.refusal(new WebPages.Request(
+                            exchange.getRequestMethod(),
+                            exchange.getRequestURI().toString(),
+                            exchange.getProtocol(),
+                            exchange.getRequestHeaders()::getFirst,
+                            false));
                     byte[] page = refusal.map(WebPages.Refusal::text)
                             .orElseGet(() -> page(archiver.state(), started))
                             .getBytes(UTF_8);
