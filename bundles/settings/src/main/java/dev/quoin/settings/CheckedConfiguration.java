@@ -35,9 +35,9 @@ final class CheckedConfiguration {
     CheckedConfiguration(Schema schema, String pid, Map<String, Object> given) {
         this.schema = schema;
         this.pid = pid;
-        this.given = given;
+        this.given = new Form(schema, pid).withoutUnset(given);
         this.settings = new Settings(schema.table());
-        new TreeMap<>(given).forEach(this::read);
+        this.given.forEach(this::read);
         if (pid.equals(Schema.MEMBER)) {
             normalize();
         }

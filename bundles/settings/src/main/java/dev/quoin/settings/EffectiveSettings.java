@@ -91,7 +91,9 @@ final class EffectiveSettings implements SettingsCheck {
 
     /** The listeners ask for certificates and the member takes users from them. One key says both, unless the member has its own. */
     private Map<String, Object> withCertAuth(Map<String, Object> member) throws IOException {
-        Map<String, Object> endpoint = member.containsKey(CERT_AUTH) ? null : store.read(Schema.ENDPOINT);
+        boolean unset =
+                CheckedConfiguration.text(member.getOrDefault(CERT_AUTH, "")).isBlank();
+        Map<String, Object> endpoint = unset ? store.read(Schema.ENDPOINT) : null;
         if (endpoint == null || !Objects.equals(endpoint.get(CERT_AUTH), true)) {
             return member;
         }
@@ -136,7 +138,8 @@ final class EffectiveSettings implements SettingsCheck {
             if (!errors.isEmpty()) {
                 values.put(KNOWN_ERRORS, errors.toArray(String[]::new));
             }
-            if (current == null || !same(values, current)) {
+            Form form = new Form(schema, pid);
+            if (current == null || !same(form.withoutUnset(values), form.withoutUnset(current))) {
                 store.write(pid, values);
             }
         }

@@ -1,7 +1,6 @@
 package dev.quoin.settings;
 
 import dev.quoin.settings.flags.Flag;
-import dev.quoin.settings.flags.Level;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -43,7 +42,11 @@ public final class MetatypeFile {
             for (Map.Entry<String, Key> key : schema.keys(pid).entrySet()) {
                 // Older names of a key are left out.
                 if (key.getKey().equals(key.getValue().property())) {
-                    attribute(xml, key.getKey(), schema.table().find(key.getKey()));
+                    attribute(
+                            xml,
+                            new Form(schema, pid),
+                            key.getValue(),
+                            schema.table().find(key.getKey()));
                 }
             }
             xml.writeEndElement();
@@ -56,16 +59,18 @@ public final class MetatypeFile {
         }
     }
 
-    private static void attribute(XMLStreamWriter xml, String name, @Nullable Flag flag) throws XMLStreamException {
+    private static void attribute(XMLStreamWriter xml, Form form, Key key, @Nullable Flag flag)
+            throws XMLStreamException {
+        String name = key.property();
         xml.writeEmptyElement("AD");
         xml.writeAttribute("id", name);
         xml.writeAttribute("name", name);
         xml.writeAttribute("type", "String");
         xml.writeAttribute("required", "false");
-        xml.writeAttribute("description", flag == null ? "Set by bin/etcd for a proxy." : flag.help());
-        // Consoles save the defaults that they show, so one that follows from other keys is left out.
-        boolean fixed = flag != null && !flag.defaultDependsOnLevel() && !name.equals("initial-cluster");
-        String value = flag != null && fixed ? flag.defaultAt(Level.DEFAULT) : "";
+        String help = flag == null ? "Set by bin/etcd for a proxy." : flag.help();
+        String fixed = form.fixedDefault(name);
+        xml.writeAttribute("description", fixed.isEmpty() ? help : help + " Default: " + fixed + ".");
+        String value = form.unsetText(key);
         if (!value.isEmpty()) {
             xml.writeAttribute("default", value.replace(",", "\\,"));
         }
