@@ -297,15 +297,16 @@ final class ActiveStore implements ActiveBackend {
         if (open == null) {
             throw notServing();
         }
+        String engineName = offer.spelled(name);
         GuardedFactory target = offer.all().stream()
-                .filter(engine -> engine.name().equals(name))
+                .filter(engine -> engine.name().equals(engineName))
                 .findFirst()
                 .orElseThrow(() -> new MoveRefusedException(
                         Reason.NOT_INSTALLED,
                         "no storage engine " + name + " is installed; installed engines: "
                                 + offer.all().stream().map(GuardedFactory::name).toList()));
-        if (open.engine().equals(name)) {
-            throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the active backend is already " + name);
+        if (open.engine().equals(engineName)) {
+            throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the active backend is already " + engineName);
         }
         return open.move(target, following, trial, listener);
     }

@@ -7,6 +7,7 @@ import dev.quoin.api.storage.Stores;
 import dev.quoin.backend.checksum.ChecksummedFiles;
 import dev.quoin.backend.engine.DirectStores;
 import dev.quoin.backend.engine.GuardedFactory;
+import dev.quoin.common.datadir.EngineNames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,13 +87,7 @@ final class EngineRegistry {
 
     /** The name of the engine that a user means, in whatever letter case; what the user wrote if there is none. */
     synchronized String spelled(String written) {
-        String name = written.strip();
-        return factories.containsKey(name)
-                ? name
-                : factories.keySet().stream()
-                        .filter(name::equalsIgnoreCase)
-                        .findFirst()
-                        .orElse(name);
+        return EngineNames.spelled(written, factories.keySet());
     }
 
     /** The engines that are not retired, ordered by name. */

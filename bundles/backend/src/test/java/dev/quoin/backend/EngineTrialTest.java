@@ -29,7 +29,7 @@ class EngineTrialTest extends ThreeEngines {
     private Migration onTrial(StateStore store) throws Exception {
         Transactions.append(store, 1);
         Migration.Trial trial = Migration.Trial.of(Duration.ofHours(1));
-        Migration move = active.switchTo("other", null, trial, progress -> {});
+        Migration move = active.switchTo("Other", null, trial, progress -> {});
         await().pollInterval(Duration.ofMillis(5)).until(() -> {
             Transactions.put(store, "v");
             store.commit(Durability.BUFFERED);

@@ -5,6 +5,7 @@ import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.deploy.local.Services;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,7 +48,8 @@ public final class DeployComponent {
     private static List<String> engineBundles(BundleContext context, String engine) {
         try {
             return context.getServiceReferences(BackendFactory.class, null).stream()
-                    .filter(service -> engine.equals(service.getProperty(BackendFactory.NAME)))
+                    .filter(service -> service.getProperty(BackendFactory.NAME) instanceof String name
+                            && EngineNames.same(engine, name))
                     .flatMap(service -> Stream.ofNullable(service.getBundle()))
                     .map(Bundle::getSymbolicName)
                     .toList();

@@ -12,6 +12,7 @@ import dev.quoin.api.server.FilterState;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.trial.CallCounter;
 import dev.quoin.api.trial.Trial;
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.FailedComponents;
 import dev.quoin.operations.bundles.InstalledBundles;
@@ -245,11 +246,7 @@ final class BundleOperations implements Operations {
 
     /** The name of the engine that a user means, in whatever letter case. */
     private String spelled(String written) {
-        String name = written.strip();
-        List<String> installed = engineNames();
-        return installed.contains(name)
-                ? name
-                : installed.stream().filter(name::equalsIgnoreCase).findFirst().orElse(name);
+        return EngineNames.spelled(written, engineNames());
     }
 
     @Override
@@ -270,7 +267,8 @@ final class BundleOperations implements Operations {
         return switchBackend(engine, trial, new CallCounter(CallCounter.Kind.ENGINE, ""));
     }
 
-    Operation switchBackend(String engine, Duration trial, CallCounter calls) throws OperationException {
+    Operation switchBackend(String written, Duration trial, CallCounter calls) throws OperationException {
+        String engine = spelled(written);
         delegates.moves.check(engine);
         return delegates.thread.beginCancellable(
                 "switch to " + engine, policy, operation -> delegates.moves.switchTo(operation, engine, trial, calls));

@@ -1,5 +1,6 @@
 package dev.quoin.deploy.format;
 
+import dev.quoin.common.datadir.EngineNames;
 import java.util.List;
 import java.util.Objects;
 
@@ -95,7 +96,7 @@ public record Deployment(
         // A content without an engine lets each member keep its own, which would be the new one.
         boolean switched = previous.engine().isEmpty()
                 && !content.engine().isEmpty()
-                && !content.engine().equals(previousEngine);
+                && !EngineNames.same(content.engine(), previousEngine);
         return switched ? previous.withEngine(previousEngine) : previous;
     }
 

@@ -7,6 +7,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.trial.CallCounter;
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.common.manifest.BundleManifest;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
@@ -220,7 +221,7 @@ public final class FrameworkBundles implements BundleAccess {
     public long switchEngine(String engine, Duration trial, Consumer<String> progress) throws DeployException {
         CallCounter calls = new CallCounter(CallCounter.Kind.ENGINE, "");
         // The switch may have been planned while the member was starting, and did not know its engine yet.
-        if (!inventory().engine().equals(engine)) {
+        if (!EngineNames.same(inventory().engine(), engine)) {
             runner.run(
                     Change.of(Change.Kind.SWITCH, engine),
                     managed -> managed.switchBackend(engine, trial, calls),

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.deploy.ManagedBundles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.Operations;
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.common.manifest.BundleManifest;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
@@ -134,7 +135,7 @@ public record Inspector(Services services, FrameworkBundles bundles, Configurati
     private void requireEngine(Content content, Inventory inventory, Operations operations) throws DeployException {
         List<String> engines =
                 operations.backends().stream().map(InstalledBackend::name).toList();
-        if (content.engine().isEmpty() || engines.contains(content.engine())) {
+        if (content.engine().isEmpty() || engines.contains(EngineNames.spelled(content.engine(), engines))) {
             return;
         }
         for (Artifact bundle : inventory.applicable(content)) {

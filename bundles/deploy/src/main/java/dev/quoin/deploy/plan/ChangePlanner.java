@@ -1,5 +1,6 @@
 package dev.quoin.deploy.plan;
 
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.deploy.format.Artifact;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
@@ -51,7 +52,7 @@ public record ChangePlanner(Content target, Collection<String> managed) {
                 changes.add(Change.of(installed.isAdded() ? Kind.UNINSTALL : Kind.REVERT, name));
             }
         }
-        if (!target.engine().isEmpty() && !target.engine().equals(inventory.engine())) {
+        if (!target.engine().isEmpty() && !EngineNames.same(target.engine(), inventory.engine())) {
             changes.add(Change.of(Kind.SWITCH, target.engine()));
         }
         changes.sort(Comparator.comparing(Change::kind));

@@ -1,5 +1,6 @@
 package dev.quoin.deploy.rollout;
 
+import dev.quoin.common.datadir.EngineNames;
 import dev.quoin.deploy.format.Content;
 import dev.quoin.deploy.format.DeployException;
 import dev.quoin.deploy.format.Setting;
@@ -37,7 +38,7 @@ record Restart(LocalState state, String process) {
         Map<String, Map<String, Setting>> all = new TreeMap<>(state.running().configurations());
         if (wasInterrupted()) {
             all.putAll(intent.turn().fallback().configurations());
-            if (!intent.target().engine().equals(state.running().engine())
+            if (!EngineNames.same(intent.target().engine(), state.running().engine())
                     && !intent.step().equals(LocalChange.CONFIGURE)) {
                 // The store may have been switched already. The new engine has then stayed installed, and needs its
                 // configuration too.

@@ -49,6 +49,12 @@ final class ChangePlannerTest {
     }
 
     @Test
+    void anEnginesNameInAnotherLetterCaseIsNoSwitch() throws DeployException {
+        assertThat(plan(BOTH_NEW.withEngine("Xodus"), BOTH, (app, lib) -> true))
+                .containsExactlyInAnyOrder("UPDATE lib", "UPDATE app");
+    }
+
+    @Test
     void refusesATargetThatDoesNotResolve() {
         assertThatThrownBy(() -> plan(Content.EMPTY.withBundles(List.of(jar("app"))), BOTH, (app, lib) -> true))
                 .hasMessage("app lacks lib");

@@ -1,5 +1,6 @@
 package dev.quoin.operations.bundles;
 
+import dev.quoin.common.datadir.EngineNames;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +112,7 @@ public final class BundleDependencies {
         return services(bundle)
                 .filter(service -> List.of((String[]) service.getProperty(Constants.OBJECTCLASS))
                         .contains(ENGINE))
-                .anyMatch(service ->
-                        !(service.getProperty(ENGINE_NAME) instanceof String name) || engines.contains(name));
+                .anyMatch(service -> !(service.getProperty(ENGINE_NAME) instanceof String name)
+                        || engines.stream().anyMatch(engine -> EngineNames.same(engine, name)));
     }
 }

@@ -27,7 +27,7 @@ final class DeploymentSmokeTest {
     void addsAFilterAndSwitchesTheEngineWithoutLosingAWrite(@TempDir Path directory) throws IOException {
         Deployer deployer = new Deployer(directory);
         Files.move(GuardBundle.filter(directory), directory.resolve("my-filter.jar"));
-        String file = deployer.text("{bundles: [my-filter.jar], engine: mvstore, trial: 100ms}");
+        String file = deployer.text("{bundles: [my-filter.jar], engine: MVStore, trial: 100ms}");
         try (Cluster cluster = Members.startThree(
                 directory, member -> deployer.trustedBy(member).embedded())) {
             deployer.use("--endpoints=" + cluster.member(0).endpoint());
