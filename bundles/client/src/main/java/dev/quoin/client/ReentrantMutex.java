@@ -123,8 +123,9 @@ final class ReentrantMutex implements Lock {
     }
 
     private IllegalMonitorStateException lost() {
-        return new IllegalMonitorStateException("the lock " + Keys.quoted(name)
-                + " was lost while this thread held it, so another holder may have run meanwhile");
+        return new IllegalMonitorStateException(
+                "the lock " + Keys.quoted(name)
+                        + " was lost while this thread held it, or its lease could not be renewed in time, so another holder may have run meanwhile");
     }
 
     private static void checkInterrupt() throws InterruptedException {

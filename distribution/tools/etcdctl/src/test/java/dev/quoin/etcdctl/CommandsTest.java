@@ -95,6 +95,20 @@ class CommandsTest {
             relay.cut();
             assertThat(run("lock cut -- " + stillBeating(directory)).code()).isZero();
             assertThat(holder.code()).isEqualTo(Exit.ERROR);
+            assertThat(holder.err())
+                    .contains("the program was stopped, because the lease could not be renewed in time and may expire")
+                    .doesNotContain("lost");
+        }
+    }
+
+    @Test
+    void aHolderThatIsCutOffDoesNotClaimThatItsSessionHasExpired() throws IOException {
+        try (TcpRelay relay = new TcpRelay(source.clientPort())) {
+            Run holder = Run.of(relay.url(), "lock --ttl 4 unsure");
+            eventually(() -> assertThat(holder.out()).startsWith("unsure/"));
+            relay.cut();
+            assertThat(holder.code()).isEqualTo(Exit.ERROR);
+            assertThat(holder.err()).contains("gave up, because").doesNotContain("expired");
         }
     }
 

@@ -4,6 +4,7 @@ import dev.quoin.client.Ownership;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.ProcessTree;
 import dev.quoin.etcdctl.cli.Terminal;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +21,14 @@ final class LockGuard {
     /** With a long lease, a program whose key was deleted must not run on for long beside the next holder. */
     private static final Duration GRACE_MAX = Duration.ofSeconds(2);
 
-    private static final String NOT_LOST = "";
+    private static final Status NOT_RENEWED =
+            Status.DEADLINE_EXCEEDED.withDescription("the lease could not be renewed in time");
 
     private final Ownership owner;
     private final Duration margin;
 
-    /** Completes with the reason of the loss, or with {@link #NOT_LOST} when the command has ended by itself. */
-    private final CompletableFuture<String> ended = new CompletableFuture<>();
+    /** Completes with the reason for giving up, or with {@code OK} when the command has ended by itself. */
+    private final CompletableFuture<Status> ended = new CompletableFuture<>();
 
     private LockGuard(Ownership owner, Duration ttl) {
         this.owner = owner;
@@ -35,7 +37,7 @@ final class LockGuard {
 
     static LockGuard start(Ownership owner, Duration ttl) {
         LockGuard guard = new LockGuard(owner, ttl);
-        owner.onLost(reason -> guard.ended.complete(String.valueOf(reason.getDescription())));
+        owner.onLost(guard.ended::complete);
         guard.checkLease();
         return guard;
     }
@@ -43,7 +45,7 @@ final class LockGuard {
     private void checkLease() {
         long spare = owner.lease().remaining().minus(margin).toNanos();
         if (spare <= 0) {
-            ended.complete("the lease could not be renewed in time");
+            ended.complete(NOT_RENEWED);
         } else if (!ended.isDone()) {
             CompletableFuture.delayedExecutor(spare, TimeUnit.NANOSECONDS, Runnable::run)
                     .execute(this::checkLease);
@@ -58,30 +60,44 @@ final class LockGuard {
     /** Waits for the signal, and throws if the lock is lost before. */
     void holdUntil(CompletableFuture<Boolean> interrupted) {
         CompletableFuture.anyOf(interrupted, ended).join();
-        if (!ended.complete(NOT_LOST)) {
-            throw Exit.error(Exit.ERROR, "session expired").withDetail(ended.join());
+        if (!ended.complete(Status.OK)) {
+            throw failure("session expired", "gave up").withDetail(isKnownLost() ? reason() : "");
         }
     }
 
     /** Returns the program's exit code. If the lock is lost meanwhile, it stops the program and throws. */
     int run(Terminal terminal, List<String> program, Map<String, String> variables) {
         if (ended.isDone()) {
-            throw Exit.error(Exit.ERROR, "lock lost on init");
+            throw failure("lock lost on init", "the program was not started");
         }
         Duration grace = margin.dividedBy(2).compareTo(GRACE_MAX) < 0 ? margin.dividedBy(2) : GRACE_MAX;
         CompletableFuture<ProcessHandle> started = new CompletableFuture<>();
         CompletableFuture<Void> stopped = ended.thenAcceptBothAsync(started, (reason, process) -> {
-            if (!reason.equals(NOT_LOST)) {
+            if (!reason.isOk()) {
                 ProcessTree.stop(process, grace);
             }
         });
         int code = terminal.execute(program, variables, started::complete);
         // After a pause of this process, the timer may not have run yet.
         checkLease();
-        if (ended.complete(NOT_LOST)) {
+        if (ended.complete(Status.OK)) {
             return code;
         }
         stopped.join();
-        throw Exit.error(Exit.ERROR, "the lock was lost, and the program was stopped: " + ended.join());
+        throw failure("the lock was lost, and the program was stopped: " + reason(), "the program was stopped");
+    }
+
+    private Exit failure(String ifLost, String consequence) {
+        return Exit.error(
+                Exit.ERROR, isKnownLost() ? ifLost : consequence + ", because " + reason() + " and may expire");
+    }
+
+    /** A lease that could not be renewed may live on: after an election, the new leader extends every lease. */
+    private boolean isKnownLost() {
+        return ended.join().getCode() != Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    private String reason() {
+        return String.valueOf(ended.join().getDescription());
     }
 }
