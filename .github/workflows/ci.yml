@@ -38,6 +38,10 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 26
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          cache: false
       - run: .ci/run
 
   kits:
