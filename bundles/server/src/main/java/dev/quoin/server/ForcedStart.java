@@ -77,7 +77,6 @@ final class ForcedStart {
         }
         EtcdRelease release = booted.release(options);
         StateChecks checks = new StateChecks(options, release, dependencies);
-        checks.checkDirectory(booted);
         LevelSettings settings = new LevelSettings(options, release.level());
         SnapshotMetadata snapshot = new SnapshotMetadata(
                 ConfState.of(List.of(booted.memberId()), List.of()), forced.commit() + 1, forced.term());

@@ -92,7 +92,6 @@ final class ServerLifecycle {
             Booted start = new ForcedStart(options, dependencies, checkpoints).complete(booted);
             EtcdRelease release = start.release(options);
             StateChecks checks = new StateChecks(options, release, dependencies);
-            checks.checkDirectory(start);
             observer.identified(
                     release,
                     start.clusterVersion()

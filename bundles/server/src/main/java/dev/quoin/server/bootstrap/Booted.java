@@ -145,6 +145,10 @@ public record Booted(
 
     /** The version of the cluster: as the directory has it, or else of the one that is being joined. */
     public Optional<Version> clusterVersion() throws IOException {
+        return clusterVersion(store, stateFile);
+    }
+
+    static Optional<Version> clusterVersion(StateStore store, StateFile stateFile) throws IOException {
         Optional<Version> stored = VersionState.storedVersion(store);
         return stored.isPresent() ? stored : stateFile.joinedVersion().flatMap(Version::parse);
     }

@@ -3,6 +3,7 @@ package dev.quoin.server.bootstrap;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.StoredBytes;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
@@ -14,9 +15,11 @@ import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
+import dev.quoin.server.migration.Migrations;
 import dev.quoin.server.snapshot.RefusedStateException;
 import dev.quoin.server.snapshot.SnapshotChecks;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -67,11 +70,15 @@ public final class StateChecks implements SnapshotChecks {
     }
 
     /** Checks the v2 tree of the member's directory, as it is after the committed entries. */
-    public void checkDirectory(Booted booted) throws IOException, BootException {
+    void checkLog(StateStore store, V2Store tree, List<Entry> committed, Migrations migrations)
+            throws IOException, BootException {
+        if (v2Stage.equals(NOT_YET)) {
+            return;
+        }
+        V2Store copy = trees.copy(tree);
+        migrations.replay(copy, committed);
         try {
-            if (!v2Stage.equals(NOT_YET)) {
-                checkV2Data(committedTree(booted), VersionState.storedVersion(booted.store()));
-            }
+            checkV2Data(copy, VersionState.storedVersion(store));
         } catch (RefusedStateException e) {
             throw new BootException(String.valueOf(e.getMessage()), e);
         }
@@ -145,12 +152,6 @@ public final class StateChecks implements SnapshotChecks {
 
     private static boolean lacksV2(Version version) {
         return version.minor() >= 6;
-    }
-
-    private V2Store committedTree(Booted booted) throws IOException {
-        V2Store copy = trees.copy(booted.tree());
-        booted.migrations().replay(copy, ForcedCluster.upTo(booted.hardState().commit(), booted.entries()));
-        return copy;
     }
 
     private static Optional<Version> clusterVersion(V2Store tree) {

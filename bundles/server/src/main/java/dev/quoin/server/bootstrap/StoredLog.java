@@ -1,5 +1,6 @@
 package dev.quoin.server.bootstrap;
 
+import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.jvm.Threshold;
 import dev.quoin.api.log.LogReaders;
@@ -24,6 +25,7 @@ import dev.quoin.server.config.MembershipFiles;
 import dev.quoin.server.config.MembershipFiles.AcceptedForce;
 import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Removal;
@@ -115,13 +117,14 @@ final class StoredLog {
         if (appliedBeforeForce > hardState.commit()) {
             hardState = new HardState(hardState.term(), hardState.vote(), appliedBeforeForce);
         }
+        ForceFlag flag = new ForceFlag(options, files);
+        boolean force = accepted.isPresent() || (!options.isListed() && flag.counts(isAlone));
+        checkBeforeChanges(store, snapshot, tree, entries, hardState, force);
         if (hardState.commit() > content.hardState().commit()) {
             // Save the raised commit index now, because Raft will not emit this hard state again. A snapshot's mark is
             // valid only once a saved hard state commits it.
             log.save(hardState, List.of());
         }
-        ForceFlag flag = new ForceFlag(options, files);
-        boolean force = accepted.isPresent() || (!options.isListed() && flag.counts(isAlone));
         // An interrupted force may have brought the store to its snapshot, which the log does not have yet.
         boolean isAhead = applied > accepted.map(AcceptedForce::snapshotIndex).orElse(0L);
         if (hasRaftState
@@ -140,10 +143,6 @@ final class StoredLog {
             ForcedCluster forced = force(metadata.getNodeID(), snapshot, kept, entries, log);
             entries = forced.entries();
             hardState = forced.hardState();
-        } else if (ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
-                        .size()
-                > 1) {
-            ClusterLookup.transports(dependencies, "the cluster has several members");
         }
         flag.recordStart();
         LOG.atInfo()
@@ -175,6 +174,32 @@ final class StoredLog {
                 stateFile,
                 clusterBeingJoined(metadata),
                 null);
+    }
+
+    /** Refuses a start for what its log holds, while that log is unchanged. */
+    private void checkBeforeChanges(
+            StateStore store,
+            SnapshotMetadata snapshot,
+            V2Store tree,
+            List<Entry> entries,
+            HardState hardState,
+            boolean force)
+            throws IOException, BootException {
+        long commit = (force ? ForcedCluster.keepingReceived(hardState, entries) : hardState).commit();
+        EtcdRelease release = Booted.release(options, Booted.clusterVersion(store, stateFile));
+        new StateChecks(options, release, dependencies)
+                .checkLog(store, tree, ForcedCluster.upTo(commit, entries), migrations);
+        AuthStores auth = dependencies.auth();
+        if (force && auth != null) {
+            // A force cannot be undone, so invalid settings must not show only after it.
+            auth.open(store, options.auth()).close();
+        }
+        if (!force
+                && ForcedCluster.members(snapshot.confState(), entries, dependencies.rafts())
+                                .size()
+                        > 1) {
+            ClusterLookup.transports(dependencies, "the cluster has several members");
+        }
     }
 
     /** Returns the force that this start has to complete. One by the flag is forgotten unless its removals have reached the log. */

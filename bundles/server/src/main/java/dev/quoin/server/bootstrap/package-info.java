@@ -11,7 +11,7 @@
  * <h2>Refused states</h2>
  *
  * <p>A start that is refused leaves the directory as it was. The cluster version and authentication are checked before an
- * import, a repair or a forced new cluster. For the refusals that come later, {@code Takeover} renames etcd's database only
+ * import or a repair, and v2 data before a forced new cluster. For the refusals that come later, {@code Takeover} renames etcd's database only
  * when the member begins to run, and {@code StartRollback} removes what a first start has created.
  *
  * <p>{@code StateChecks} decides whether the member may run with a state. It checks the directory at the start, and

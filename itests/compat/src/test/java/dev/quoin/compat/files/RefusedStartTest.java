@@ -39,6 +39,8 @@ class RefusedStartTest {
             assertThat(files(server)).isEqualTo(files);
             refused(server, "cannot read priv-key", BAD_TOKENS);
             assertThat(files(server)).isEqualTo(files);
+            refused(server, "cannot read priv-key", BAD_TOKENS, "--force-new-cluster");
+            assertThat(files(server)).isEqualTo(files);
             try (ServerSocket taken = new ServerSocket(server.clientPort(), 1, InetAddress.getLoopbackAddress())) {
                 refused(server, ":" + taken.getLocalPort());
             }
