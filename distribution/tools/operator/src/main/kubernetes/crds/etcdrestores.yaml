@@ -47,7 +47,7 @@ spec:
               asOf: {type: string, description: "Read a versioned bucket as it was at this time (RFC 3339), before files were overwritten or deleted."}
               timeline: {type: integer, description: "The timeline of that revision or time. Needed only if it is in several."}
               encryptionSecret: {type: string, description: "For an encrypted continuous backup, a Secret with the key private-key."}
-              revisionBump: {type: integer, description: What is added to the revision. Default 1000000000.}
+              revisionBump: {type: integer, description: What is added to the revision. By default the new revision follows from the clock.}
               backupStorageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
                 description: A file in Amazon S3, or in a store that speaks its protocol.

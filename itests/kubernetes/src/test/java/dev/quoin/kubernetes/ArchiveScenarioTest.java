@@ -66,9 +66,9 @@ final class ArchiveScenarioTest extends BackupFixture {
         patch("etcdrestore/moment", "{\"encryptionSecret\":\"both\",\"time\":\"" + before + "\"}");
         awaitStatus("etcdrestore/moment", "\"phase\":\"Succeeded\"");
         cluster.awaitSteady(1);
-        assertRestored(cluster, saved);
+        long restored = assertRestored(cluster, saved);
 
-        awaitStatus("etcdbackup/moment", "\"timeline\":2", "\"etcdRevision\":" + (revision + BUMP + 1));
+        awaitStatus("etcdbackup/moment", "\"timeline\":2", "\"etcdRevision\":" + restored);
         assertThat(KUBERNETES.events(NAMESPACE, "moment")).anyMatch(event -> event.startsWith("NewTimeline"));
         assertThat(s3.keys().stream().flatMap(key -> ArchiveFile.parse(key.replace("moment/", "")).stream()))
                 .isNotEmpty()

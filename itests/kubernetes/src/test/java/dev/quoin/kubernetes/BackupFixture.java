@@ -23,7 +23,7 @@ abstract class BackupFixture {
     static final Kubernetes KUBERNETES = new Kubernetes();
 
     static final String NAMESPACE = "backups";
-    static final long BUMP = 1_000_000_000;
+    private static final long BUMP_MIN = 1_000_000_000;
     static final String CLAIM = "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
     private static final RangeRequest ALL = RangeRequest.newBuilder()
             .setKey(Keys.of("k"))
@@ -63,15 +63,17 @@ abstract class BackupFixture {
         }
     }
 
-    /** Every member has the saved keys and no others, at a raised revision before which all is compacted. */
-    static void assertRestored(ManagedCluster cluster, RangeResponse saved) throws IOException {
+    /** Every member has the saved keys and no others, at a raised revision before which all is compacted. Returns the revision of one more put. */
+    static long assertRestored(ManagedCluster cluster, RangeResponse saved) throws IOException {
         long revision = saved.getHeader().getRevision();
         try (EtcdConnection etcd = cluster.connect()) {
+            long raised = etcd.client().range(ALL).join().getHeader().getRevision();
+            assertThat(raised).isGreaterThanOrEqualTo(revision + BUMP_MIN);
             for (String endpoint : cluster.endpoints()) {
                 Client member = etcd.client().forEndpoint(endpoint);
                 RangeResponse now = member.range(ALL).join();
                 assertThat(summary(now)).isEqualTo(summary(saved));
-                assertThat(now.getHeader().getRevision()).isEqualTo(revision + BUMP);
+                assertThat(now.getHeader().getRevision()).isEqualTo(raised);
                 assertThat(now.getHeader().getClusterId())
                         .isNotEqualTo(saved.getHeader().getClusterId());
                 assertThatThrownBy(() -> member.range(
@@ -80,7 +82,8 @@ abstract class BackupFixture {
                         .hasMessageContaining("compacted");
             }
             assertThat(etcd.client().put("after", "").join().getHeader().getRevision())
-                    .isEqualTo(revision + BUMP + 1);
+                    .isEqualTo(raised + 1);
+            return raised + 1;
         }
     }
 

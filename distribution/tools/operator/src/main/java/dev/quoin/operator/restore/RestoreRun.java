@@ -1,5 +1,6 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.cluster.PodProblems;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class RestoreRun {
     /** Up to etcd 3.5 all releases have the same storage format. */
     private static final int UNVERSIONED_STORAGE_MINOR = 5;
-
-    /** The highest revision that etcdutl writes. */
-    private static final long REVISION_MAX = 1L << 44;
 
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(30);
@@ -147,12 +145,15 @@ final class RestoreRun {
                 });
         Snapshot snapshot = fetched.snapshot();
         // Clients may have seen the revisions of an earlier restore of the same backup.
-        long revision = Math.max(snapshot.revision(), history.revision()) + spec.revisionBump();
+        long latest = Math.max(snapshot.revision(), history.revision());
+        long revision = spec.revisionBump() == 0
+                ? RestartRevision.alone(latest, services.clock().millis())
+                : latest + spec.revisionBump();
         try {
-            if (revision > REVISION_MAX) {
+            if (revision > RestartRevision.MAX) {
                 throw new InvalidSpecException(
                         "spec.revisionBump",
-                        "would raise the revision above " + REVISION_MAX + "; give a smaller number");
+                        "would raise the revision above " + RestartRevision.MAX + "; give a smaller number");
             }
             refuseNewerFormat(snapshot.storageVersion(), clusterSpec.members().level(), clusterSpec.levelField());
             services.server().offer(id, snapshot);

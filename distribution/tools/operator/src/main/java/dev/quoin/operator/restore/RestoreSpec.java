@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id {@code spec.id}, or else one that is derived from the name of the resource and the backup
  * @param encryptionSecret empty for a backup in the clear
+ * @param revisionBump what is added to the revision; 0 if the spec leaves that to the operator
  * @param point the point of a continuous backup; null for a snapshot file
  * @param asOf the time whose versions of the bucket are read; null for the current ones
  */
@@ -30,7 +31,6 @@ record RestoreSpec(
         long revisionBump,
         @Nullable Target point,
         @Nullable Instant asOf) {
-    private static final long DEFAULT_BUMP = 1_000_000_000;
     private static final long BUMP_MAX = 1_000_000_000_000L;
     private static final int DIGEST_CHARS = 12;
 
@@ -67,7 +67,7 @@ record RestoreSpec(
                 cluster(json),
                 Location.parse(spec, "backupStorageType"),
                 spec.name("encryptionSecret"),
-                bump == 0 ? DEFAULT_BUMP : bump,
+                bump,
                 point == null ? null : point.in(timeline),
                 asOf(spec, point));
     }

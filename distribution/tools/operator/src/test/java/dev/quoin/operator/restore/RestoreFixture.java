@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
@@ -54,6 +55,9 @@ abstract class RestoreFixture {
     Path directory;
 
     final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    /** The revision of a restore at the fixture's time. A later one at the same time adds {@link RestartRevision#STEP}. */
+    static final long RAISED = RestartRevision.alone(2, MockApiServer.START.toEpochMilli());
+
     Instant now = MockApiServer.START;
     RestoreReconciler operator;
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -35,13 +36,13 @@ final class RestoreReconcilerTest extends RestoreFixture {
         runToEnd("r");
         assertRestored("r");
         assertThat(log.toString(UTF_8))
-                .contains("--bump-revision=1000000000 --mark-compacted")
+                .contains("--bump-revision=" + (RAISED - 2) + " --mark-compacted")
                 .contains("--initial-cluster=" + seed("r") + "=http://" + seed("r") + ".c.team.svc:2380");
         assertThat(API.get("pods/" + seed("r"))
                         .at("/spec/initContainers/0/image")
                         .asText())
                 .isEqualTo("quoin:v1");
-        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(1_000_000_002);
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(RAISED);
         assertThat(API.events()).contains("VolumesRetained: Kept the old claims c-old1, c-old2");
         assertThat(directory.resolve("work")).isEmptyDirectory();
 
@@ -203,7 +204,7 @@ final class RestoreReconcilerTest extends RestoreFixture {
         runToEnd("r");
         createRestore("again");
         runToEnd("again");
-        assertThat(status("again").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        assertThat(status("again").at("/plan/newRevision").asLong()).isEqualTo(RAISED + RestartRevision.STEP);
     }
 
     @Test

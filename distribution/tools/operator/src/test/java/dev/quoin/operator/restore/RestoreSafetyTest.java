@@ -3,6 +3,7 @@ package dev.quoin.operator.restore;
 import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.common.datadir.RestartRevision;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
@@ -165,7 +166,7 @@ final class RestoreSafetyTest extends RestoreFixture {
         assertThat(annotation(EtcdCluster.RESTORED_AT_ANNOTATION)).isEqualTo(now.toString());
         createWithId("second");
         runToEnd("r");
-        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(RAISED + RestartRevision.STEP);
         List<String> pods = API.names("pods");
 
         for (String id : List.of("first", "second")) {
@@ -203,10 +204,10 @@ final class RestoreSafetyTest extends RestoreFixture {
 
         API.apply("EtcdRestore", "r", "spec: {id: again}");
         runToEnd("r");
-        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(RAISED + RestartRevision.STEP);
         createRestore("other");
         runToEnd("other");
-        assertThat(status("other").at("/plan/newRevision").asLong()).isEqualTo(3_000_000_002L);
+        assertThat(status("other").at("/plan/newRevision").asLong()).isEqualTo(RAISED + 2 * RestartRevision.STEP);
     }
 
     @Test
@@ -275,7 +276,7 @@ final class RestoreSafetyTest extends RestoreFixture {
 
         createWithId("");
         runToEnd("r");
-        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(2_000_000_002);
+        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(RAISED + RestartRevision.STEP);
         replaceCluster();
         createWithId("first");
         assertThat(reconcile("r")).isEmpty();
@@ -298,9 +299,12 @@ final class RestoreSafetyTest extends RestoreFixture {
         runToEnd("r");
         API.remove("persistentvolumeclaims/" + seed("r"));
         recreateCluster();
+        now = now.plusSeconds(1);
         createWithId("first");
         runToEnd("r");
-        assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(1_000_000_002);
+        assertThat(status("r").at("/plan/newRevision").asLong())
+                .as("nothing records the first restore")
+                .isGreaterThan(RAISED);
     }
 
     private static void replaceCluster() {
