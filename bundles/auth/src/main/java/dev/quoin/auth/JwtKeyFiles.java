@@ -2,9 +2,8 @@ package dev.quoin.auth;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.os.FailureText;
+import dev.quoin.os.SecretFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
@@ -49,8 +48,8 @@ final class JwtKeyFiles {
             return ByteString.EMPTY;
         }
         byte[] bytes;
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+        try {
+            bytes = SecretFiles.read(Path.of(file), FILE_BYTES_MAX + 1);
         } catch (IOException e) {
             throw new IOException("cannot read " + option + "=" + file + ": " + FailureText.of(e, file), e);
         }

@@ -1,10 +1,9 @@
 package dev.quoin.deploy.format;
 
 import dev.quoin.os.FailureText;
+import dev.quoin.os.SecretFiles;
 import dev.quoin.os.Text;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -70,8 +69,8 @@ public final class SigningKeys {
             throw new DeployException("a private key was given in place of a file name;"
                     + " give the path of a key file, and give members only the public key");
         }
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return Text.decode(in.readNBytes(FILE_BYTES_MAX)).replaceAll("#.*", "");
+        try {
+            return Text.decode(SecretFiles.read(Path.of(file), FILE_BYTES_MAX)).replaceAll("#.*", "");
         } catch (NoSuchFileException e) {
             throw new DeployException("the key file " + file + " does not exist", e);
         } catch (IOException | InvalidPathException e) {

@@ -1,9 +1,8 @@
 package dev.quoin.gocompat.pem;
 
+import dev.quoin.os.SecretFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -67,8 +66,8 @@ public final class Pem {
     /** A file's bytes, or an error in Go's words. */
     public static byte[] read(Path file) throws IOException {
         byte[] text;
-        try (InputStream in = Files.newInputStream(file)) {
-            text = in.readNBytes(BYTES_MAX + 1);
+        try {
+            text = SecretFiles.read(file, BYTES_MAX + 1);
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
         } catch (AccessDeniedException e) {
