@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
@@ -47,7 +48,21 @@ public final class PeerCa {
     }
 
     private PeerCa(List<SelfSigned> authorities) {
-        this.authorities = List.copyOf(authorities);
+        this.authorities =
+                authorities.stream().sorted(Comparator.comparing(PeerCa::made)).toList();
+    }
+
+    /** Returns when a CA was made. Those of this class carry the fingerprint of their key in their name, and are backdated. */
+    private static Instant made(SelfSigned authority) {
+        X509Certificate certificate = authority.certificate();
+        Instant from = certificate.getNotBefore().toInstant();
+        boolean backdated =
+                certificate.getSubjectX500Principal().equals(new X500Principal(name(certificate.getPublicKey())));
+        return backdated ? from.plus(BACKDATING) : from;
+    }
+
+    private static String name(PublicKey key) {
+        return "CN=Quoin peer CA " + id(key);
     }
 
     /** Makes one new CA. */
@@ -55,19 +70,23 @@ public final class PeerCa {
         return new PeerCa(List.of()).withNew(now);
     }
 
-    /** A copy that also has a new CA. */
+    /** A copy that also has a new CA. It is the newest, even if the clock is behind the one that made another. */
     public PeerCa withNew(Instant now) throws GeneralSecurityException {
         if (authorities.size() == AUTHORITIES_MAX) {
             throw new GeneralSecurityException("a file holds at most " + AUTHORITIES_MAX + " CAs; retire the old ones");
         }
         KeyPair keys = Signer.newKeys("EC", 256);
         List<SelfSigned> all = new ArrayList<>(authorities);
-        all.add(SelfSigned.create(
-                "CN=Quoin peer CA " + id(keys.getPublic()), keys, List.of(), YEARS, now.minus(BACKDATING)));
+        Instant made = authorities.stream()
+                .map(other -> made(other).plusSeconds(1))
+                .filter(now::isBefore)
+                .max(Comparator.naturalOrder())
+                .orElse(now);
+        all.add(SelfSigned.create(name(keys.getPublic()), keys, List.of(), YEARS, made.minus(BACKDATING)));
         return new PeerCa(all);
     }
 
-    /** A copy that has only the last CA. */
+    /** A copy that has only the CA that was made last. */
     public PeerCa newest() {
         return new PeerCa(List.of(authorities.get(authorities.size() - 1)));
     }
@@ -75,16 +94,16 @@ public final class PeerCa {
     /** Reads a file, whose certificates and keys may be in any order. The error says what is wrong, and quotes nothing of it. */
     public static PeerCa read(Path file) throws IOException {
         byte[] pem = Pem.read(file);
-        String text;
         try {
-            text = Text.decode(pem);
+            String unused = Text.decode(pem);
         } catch (IOException e) {
             throw new IOException(file + " is not PEM: " + e.getMessage(), e);
         }
         List<PemBlock> blocks = PemBlock.all(pem);
-        if (blocks.isEmpty() || blocks.size() != text.split("-----BEGIN ", -1).length - 1) {
+        if (blocks.isEmpty() || !PemBlock.areAllReadable(pem)) {
             throw new IOException(
-                    file + " is incomplete or is not PEM; copy the whole file that 'quoin peer-ca create' made");
+                    file + " is incomplete or is not PEM; copy the whole file that 'quoin peer-ca create' made,"
+                            + " and save it as UTF-8");
         }
         List<X509Certificate> certificates =
                 Pem.certificates(pem, file.toString()).stream().distinct().toList();
@@ -119,7 +138,7 @@ public final class PeerCa {
         Signer.Subject probe = new Signer.Subject(name, certificate.getPublicKey(), List.of(), false);
         for (PrivateKey key : keys) {
             if (key.getAlgorithm().matches("EC|RSA")
-                    && isSignedBy(new Signer(name, key).sign(probe, Instant.EPOCH, Instant.EPOCH), probe.key())) {
+                    && isSignedBy(Signer.of(certificate, key).sign(probe, Instant.EPOCH, Instant.EPOCH), probe.key())) {
                 return new SelfSigned(key, certificate);
             }
         }
@@ -184,7 +203,7 @@ public final class PeerCa {
         Signer signer = signer(authorities.get(0));
         if (authorities.size() > 1) {
             KeyPair keys = Signer.newKeys("EC", 256);
-            signer = new Signer(new X500Principal("CN=Quoin peer issuer " + id(keys.getPublic())), keys.getPrivate());
+            signer = Signer.of(new X500Principal("CN=Quoin peer issuer " + id(keys.getPublic())), keys);
             for (SelfSigned authority : authorities) {
                 chain.add(signer(authority)
                         .sign(new Signer.Subject(signer.name(), keys.getPublic(), List.of(), true), from, until));
@@ -196,7 +215,7 @@ public final class PeerCa {
         return new Issued(keys.getPrivate(), List.copyOf(chain));
     }
 
-    private static Signer signer(SelfSigned authority) {
-        return new Signer(authority.certificate().getSubjectX500Principal(), authority.key());
+    private static Signer signer(SelfSigned authority) throws GeneralSecurityException {
+        return Signer.of(authority.certificate(), authority.key());
     }
 }

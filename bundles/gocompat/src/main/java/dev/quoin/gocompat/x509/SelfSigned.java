@@ -35,8 +35,7 @@ public record SelfSigned(PrivateKey key, X509Certificate certificate) {
         Instant until = from.plus((long) years * DAYS_A_YEAR, ChronoUnit.DAYS);
         return new SelfSigned(
                 pair.getPrivate(),
-                new Signer(name, pair.getPrivate())
-                        .sign(new Signer.Subject(name, pair.getPublic(), hosts, true), from, until));
+                Signer.of(name, pair).sign(new Signer.Subject(name, pair.getPublic(), hosts, true), from, until));
     }
 
     /** Writes both as PEM. Only the owner can read the key, and the certificate appears last, whole or not at all. */

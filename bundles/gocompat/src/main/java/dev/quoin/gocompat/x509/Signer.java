@@ -1,12 +1,14 @@
 package dev.quoin.gocompat.x509;
 
 import dev.quoin.gocompat.asn1.Der;
+import dev.quoin.gocompat.asn1.DerValue;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -19,16 +21,26 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/** Signs certificates that are good for both servers and clients (RFC 5280, section 4.1). */
-record Signer(X500Principal name, PrivateKey key) {
+/**
+ * Signs certificates that are good for both servers and clients (RFC 5280, section 4.1).
+ *
+ * @param keyId identifies the key in the certificates that it signs
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Signer(X500Principal name, PrivateKey key, byte[] keyId) {
     private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
     private static final String RSA_WITH_SHA256 = "1.2.840.113549.1.1.11";
     private static final String BASIC_CONSTRAINTS = "2.5.29.19";
     private static final String KEY_USAGE = "2.5.29.15";
     private static final String EXTENDED_KEY_USAGE = "2.5.29.37";
+    private static final String SUBJECT_KEY_ID = "2.5.29.14";
+    private static final String AUTHORITY_KEY_ID = "2.5.29.35";
+    private static final int KEY_ID_TAG = 0x80;
+    private static final int KEY_ID_BYTES = 20;
     private static final int EXTENSIONS_TAG = 0xa3;
     /** digitalSignature, keyEncipherment, keyCertSign, cRLSign. */
     private static final byte AUTHORITY_USAGES = (byte) 0b1010_0110;
@@ -40,6 +52,29 @@ record Signer(X500Principal name, PrivateKey key) {
 
     /** What a certificate says. An {@code authority} may sign other certificates. */
     record Subject(X500Principal name, PublicKey key, List<String> hosts, boolean authority) {}
+
+    static Signer of(X500Principal name, KeyPair keys) throws GeneralSecurityException {
+        return new Signer(name, keys.getPrivate(), idOf(keys.getPublic()));
+    }
+
+    /** A verifier looks for the identifier that the CA's certificate has, however that was made. */
+    static Signer of(X509Certificate authority, PrivateKey key) throws GeneralSecurityException {
+        byte[] own = authority.getExtensionValue(SUBJECT_KEY_ID);
+        return new Signer(
+                authority.getSubjectX500Principal(),
+                key,
+                own == null
+                        ? idOf(authority.getPublicKey())
+                        : DerValue.of(DerValue.of(own).content()).content());
+    }
+
+    /** RFC 7093, section 2, method 1: the start of the SHA-256 of the key's bits, without the count of unused ones. */
+    private static byte[] idOf(PublicKey key) throws GeneralSecurityException {
+        byte[] bits = DerValue.of(key.getEncoded()).elements().get(1).content();
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        digest.update(bits, 1, bits.length - 1);
+        return Arrays.copyOf(digest.digest(), KEY_ID_BYTES);
+    }
 
     static KeyPair newKeys(String algorithm, int bits) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
@@ -69,7 +104,7 @@ record Signer(X500Principal name, PrivateKey key) {
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
     }
 
-    private static byte[] extensions(Subject subject) {
+    private byte[] extensions(Subject subject) throws GeneralSecurityException {
         byte[] constraints = subject.authority ? Der.sequence(Der.booleanTrue()) : Der.sequence();
         byte[] usages = subject.authority
                 ? Der.bits(1, new byte[] {AUTHORITY_USAGES})
@@ -77,6 +112,8 @@ record Signer(X500Principal name, PrivateKey key) {
         List<byte[]> extensions = new ArrayList<>(List.of(
                 Der.sequence(Der.identifier(BASIC_CONSTRAINTS), Der.booleanTrue(), Der.octets(constraints)),
                 Der.sequence(Der.identifier(KEY_USAGE), Der.booleanTrue(), Der.octets(usages)),
+                Der.sequence(Der.identifier(SUBJECT_KEY_ID), Der.octets(Der.octets(idOf(subject.key)))),
+                Der.sequence(Der.identifier(AUTHORITY_KEY_ID), Der.octets(Der.sequence(Der.value(KEY_ID_TAG, keyId)))),
                 Der.sequence(
                         Der.identifier(EXTENDED_KEY_USAGE),
                         Der.octets(Der.sequence(

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.gocompat.pem.PemBlock;
+import dev.quoin.itests.support.tls.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -18,6 +20,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +57,69 @@ final class PeerCaTest {
         padded.addAll(chain(both));
         padded.addAll(both.certificates());
         assertThat(trusts(both.newest(), padded, NOW)).isFalse();
+    }
+
+    @Test
+    void theNewestCaIsKeptWhereverItStandsAndWhateverTheClockSaid() throws Exception {
+        for (Instant now : List.of(NOW.plusSeconds(60), NOW, NOW.minus(Duration.ofDays(30)))) {
+            PeerCa next = old.withNew(now).newest();
+            assertThat(next.ids()).isNotEqualTo(old.ids());
+            for (String text : List.of(old.text() + next.text(), next.text() + old.text())) {
+                assertThat(read(text.getBytes(UTF_8)).newest().ids()).isEqualTo(next.ids());
+            }
+        }
+    }
+
+    @Test
+    void aCaOfAnotherOriginIsOlderThanOneThatWasMadeLaterAndBackdated() throws Exception {
+        SelfSigned own = SelfSigned.ecdsa(List.of(), 10, NOW.minus(Duration.ofDays(30)));
+        String text = PemBlock.text(List.of(own.certificate())) + PemBlock.text(own.key());
+        for (String both : List.of(text + old.text(), old.text() + text)) {
+            assertThat(read(both.getBytes(UTF_8)).newest().ids()).isEqualTo(old.ids());
+        }
+    }
+
+    @Test
+    void eachCertificateIdentifiesItsKeyAndItsIssuersKey() throws Exception {
+        PeerCa both = old.withNew(NOW);
+        List<X509Certificate> all = new ArrayList<>(chain(both));
+        all.addAll(chain(old));
+        all.addAll(both.certificates());
+        for (X509Certificate certificate : all) {
+            assertThat(subjectKeyId(certificate)).hasSize(20);
+            assertThat(all)
+                    .filteredOn(other -> other.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+                    .isNotEmpty()
+                    .allSatisfy(
+                            issuer -> assertThat(authorityKeyId(certificate)).isEqualTo(subjectKeyId(issuer)));
+        }
+    }
+
+    /** OpenSSL refuses an issuer whose identifier differs. The CAs of release 2.0.0 have none. */
+    @Test
+    void theIssuersKeyIsIdentifiedAsItsOwnCertificateDoes() throws Exception {
+        byte[] id = {1, 2, 3};
+        TestCertificate own = TestCertificate.authority("own")
+                .with(Extension.subjectKeyIdentifier, new SubjectKeyIdentifier(id))
+                .selfSigned();
+        PeerCa with = read((own.chainPem() + own.keyPem()).getBytes(UTF_8));
+        assertThat(authorityKeyId(chain(with).get(0))).isEqualTo(id);
+
+        TestCertificate bare = TestCertificate.authority("bare").selfSigned();
+        PeerCa without = read((bare.chainPem() + bare.keyPem()).getBytes(UTF_8));
+        Instant now = Instant.now();
+        assertThat(trusts(without, without.issue(List.of(), now.plusSeconds(60)).chain(), now))
+                .isTrue();
+    }
+
+    private static byte[] subjectKeyId(X509Certificate certificate) throws GeneralSecurityException {
+        return SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate).getExtensions())
+                .getKeyIdentifier();
+    }
+
+    private static byte[] authorityKeyId(X509Certificate certificate) throws GeneralSecurityException {
+        return AuthorityKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate).getExtensions())
+                .getKeyIdentifierOctets();
     }
 
     @Test
@@ -100,6 +169,14 @@ final class PeerCaTest {
     void aCaThatWindowsPowerShellHasAppendedIsNotSilentlySkipped() throws Exception {
         String appended = new String(PeerCa.create(NOW).text().getBytes(UTF_16LE), UTF_8);
         assertRefused(old.text() + appended, "save it as UTF-8");
+    }
+
+    @Test
+    void norIsOneThatWasAppendedToAFileOfWindowsPowerShell() throws Exception {
+        Path file = Files.writeString(directory.resolve("peer-ca.pem"), "\uFEFF" + old.text(), UTF_16LE);
+        String next = PeerCa.create(NOW).text();
+        Files.writeString(file, next + "\n".repeat(next.length() % 2), StandardOpenOption.APPEND);
+        assertThatThrownBy(() -> PeerCa.read(file)).hasMessageContaining("save it as UTF-8");
     }
 
     @Test

@@ -79,7 +79,8 @@ public final class PeerCaCommand implements Runnable {
 
     @Command(
             name = "retire",
-            description = "Removes all CAs but the last from the file. Run it when all members have the rotated file.",
+            description =
+                    "Removes all CAs but the newest from the file. Run it when all members have the rotated file.",
             mixinStandardHelpOptions = true)
     void retire(@Parameters(paramLabel = "FILE", description = "The file to change.") Path file)
             throws IOException, GeneralSecurityException, CommandException {
