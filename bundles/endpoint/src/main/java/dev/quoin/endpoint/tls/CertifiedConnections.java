@@ -41,7 +41,7 @@ public final class CertifiedConnections {
             ScheduledExecutorService loop,
             CompletableFuture<Void> end) {}
 
-    private record Files(List<X509Certificate> authorities, Set<?> revoked) {}
+    private record Files(List<X509Certificate> authorities, Revocations revoked) {}
 
     private final Supplier<CertificateTrust> trust;
     private final ClientCertificates clients;

@@ -1,17 +1,13 @@
 package dev.quoin.endpoint.tls;
 
 import dev.quoin.gocompat.x509.CertificateNames;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.file.Path;
 import java.security.cert.Certificate;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -21,20 +17,20 @@ import org.jspecify.annotations.Nullable;
 /** The checks of a client's certificate that etcd makes after the handshake: revocation, and a peer's source address. */
 public final class ClientCertificates {
     private final boolean anyOrigin;
-    private final Reloaded<Set<BigInteger>> revoked;
+    private final Reloaded<Revocations> revoked;
 
     ClientCertificates(TlsFiles files) throws TlsFilesException {
         this.anyOrigin = files.anyOrigin();
         this.revoked = files.checksRevocation()
-                ? new Reloaded<>(List.of(files.revoked()), first -> serials(files.revoked()))
-                : new Reloaded<>(List.of(), first -> Set.of());
+                ? new Reloaded<>(List.of(files.revoked()), first -> Revocations.read(files.revoked()))
+                : new Reloaded<>(List.of(), first -> Revocations.NONE);
     }
 
     /** Returns the reason if the client's certificate is revoked, else null. A client without a certificate passes. */
     public @Nullable String refusal(SSLSession session) {
-        Set<BigInteger> serials = revoked.current();
+        Revocations lists = revoked.current();
         for (X509Certificate certificate : chain(session)) {
-            if (serials.contains(certificate.getSerialNumber())) {
+            if (lists.has(certificate)) {
                 return "transport: certificate serial "
                         + certificate.getSerialNumber().toString(16) + " revoked";
             }
@@ -42,8 +38,8 @@ public final class ClientCertificates {
         return null;
     }
 
-    /** The serial numbers on the current revocation list. */
-    Set<BigInteger> revoked() {
+    /** The current revocation lists. */
+    Revocations revoked() {
         return revoked.current();
     }
 
@@ -96,14 +92,6 @@ public final class ClientCertificates {
         return chain.isEmpty() || !name.isEmpty()
                 ? name
                 : "serial " + chain.get(0).getSerialNumber().toString(16);
-    }
-
-    private static Set<BigInteger> serials(Path file) throws TlsFilesException {
-        Set<? extends X509CRLEntry> entries =
-                PemFile.read(file).revocationList().getRevokedCertificates();
-        return entries == null
-                ? Set.of()
-                : entries.stream().map(X509CRLEntry::getSerialNumber).collect(Collectors.toUnmodifiableSet());
     }
 
     static List<X509Certificate> chain(SSLSession session) {

@@ -18,9 +18,13 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A PEM file of a listener, with etcd's error messages. */
 final class PemFile {
+
+    /** The tags of an integer and an identifier, which every list in DER has, and no text. */
+    private static final Pattern BINARY = Pattern.compile("[\\x02\\x06]");
 
     private final Path path;
     private final byte[] raw;
@@ -71,13 +75,32 @@ final class PemFile {
         throw new TlsFilesException("tls: failed to find any PEM private key in " + path);
     }
 
-    /** The revocation list, PEM or bare DER. */
-    X509CRL revocationList() throws TlsFilesException {
-        try {
-            byte[] content = blocks.isEmpty() ? raw : blocks.get(0).der();
-            return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(content));
-        } catch (CRLException | CertificateException | IllegalArgumentException e) {
-            throw new TlsFilesException("x509: malformed revocation list in " + path, e);
+    /** All revocation lists, in PEM or bare DER. Whatever may be a list and cannot be read is an error. */
+    List<X509CRL> revocationLists() throws TlsFilesException {
+        String malformed = "x509: malformed revocation list in " + path;
+        if (!blocks.isEmpty()
+                && (!PemBlock.areAllReadable(raw)
+                        || BINARY.matcher(Text.ofPem(raw)).find())) {
+            throw new TlsFilesException(
+                    malformed + ": a part is incomplete or in another encoding; join whole PEM files in UTF-8");
         }
+        List<X509CRL> lists = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            if (blocks.isEmpty()) {
+                factory.generateCRLs(new ByteArrayInputStream(raw)).forEach(list -> lists.add((X509CRL) list));
+            }
+            for (PemBlock block : blocks) {
+                if (!block.isCertificate()) {
+                    lists.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(block.der())));
+                }
+            }
+        } catch (CRLException | CertificateException | IllegalArgumentException e) {
+            throw new TlsFilesException(malformed, e);
+        }
+        if (lists.isEmpty()) {
+            throw new TlsFilesException(malformed);
+        }
+        return lists;
     }
 }

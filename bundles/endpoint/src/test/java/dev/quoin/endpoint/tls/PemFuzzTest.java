@@ -33,7 +33,7 @@ final class PemFuzzTest {
                 Files.write(file, Fuzz.mutatePem(random, Files.readString(valid)));
                 try {
                     PemFile pem = PemFile.read(file);
-                    assertThat(key ? pem.privateKey() : round % 6 == 1 ? pem.revocationList() : pem.certificates())
+                    assertThat(key ? pem.privateKey() : round % 6 == 1 ? pem.revocationLists() : pem.certificates())
                             .isNotNull();
                 } catch (TlsFilesException e) {
                     assertThat(e).hasMessageContaining(file.toString());
