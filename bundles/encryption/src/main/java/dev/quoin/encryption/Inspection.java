@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /** Finds out which keys a data directory needs: to refuse a start that lacks one, and for the status. Thread-safe. */
 final class Inspection implements DirectoryInspector {
 
+    private static final int NAMED_PATHS_MAX = 10;
+
     private final Disk stored;
     private final EncryptionKeys keys;
     private final KeyNames keyNames;
@@ -93,44 +95,71 @@ final class Inspection implements DirectoryInspector {
     public List<String> status(DirectoryContents contents) throws IOException {
         Optional<String> current = keys.current();
         Map<Path, Optional<String>> used = usedKeys(contents);
-        NavigableSet<String> needed =
-                used.values().stream().flatMap(Optional::stream).collect(Collectors.toCollection(TreeSet::new));
+        NavigableSet<String> needed = used.values().stream()
+                .filter(key -> !key.equals(KeyNames.UNKNOWN))
+                .flatMap(Optional::stream)
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<String> left = leftToRewrite(current, used, needed);
         List<String> sentences = new ArrayList<>();
-        Optional<Path> clear = used.entrySet().stream()
-                .filter(file -> file.getValue().isEmpty())
-                .map(Map.Entry::getKey)
-                .findFirst();
-        sentences.add(summary(current, needed, clear));
-        if (!contents.setAside().isEmpty()) {
-            sentences.add("these copies are never rewritten, and may be in clear text or need an older key: "
-                    + contents.setAside().stream()
-                            .map(path -> String.valueOf(path.getFileName()))
-                            .collect(Collectors.joining(", ")));
+        if (!left.isEmpty()) {
+            sentences.add(current.map(name -> "new files use the key " + name).orElse("it is off for new files")
+                    + ", but " + String.join(", and ", left) + "; run quoin rewrite");
+        } else if (contents.setAside().isEmpty()) {
+            sentences.add(current.map(name -> "all files use the key " + name + ", and none needs another key")
+                    .orElse("it is off, and no file needs a key"));
+        } else {
+            sentences.add(current.map(name -> "the files that the member uses have the key " + name)
+                            .orElse("it is off for the files that the member uses")
+                    + ", but there are others");
         }
+        sentences.addAll(aboutOthers(contents.setAside()));
         if (keys instanceof KeyFile file) {
             sentences.addAll(file.warnings(needed));
         }
         return sentences.stream().map(sentence -> "encryption: " + sentence).toList();
     }
 
-    /** It names one file in clear text, because that may be a user's own, which no rewrite replaces. */
-    private static String summary(Optional<String> current, NavigableSet<String> needed, Optional<Path> clear) {
+    private static List<String> leftToRewrite(
+            Optional<String> current, Map<Path, Optional<String>> used, NavigableSet<String> needed) {
+        List<String> left = new ArrayList<>();
+        if (current.isPresent()) {
+            firstWith(Optional.empty(), used)
+                    .ifPresent(file -> left.add("some files are still in clear text, such as " + file.getFileName()));
+        }
         NavigableSet<String> old = new TreeSet<>(needed);
         current.ifPresent(old::remove);
-        List<String> left = new ArrayList<>();
-        if (clear.isPresent() && current.isPresent()) {
-            left.add(
-                    "some files are still in clear text, such as " + clear.get().getFileName());
-        }
         if (!old.isEmpty()) {
             left.add("some files still need " + named(old));
         }
-        if (left.isEmpty()) {
-            return current.map(name -> "all files use the key " + name + ", and none needs another key")
-                    .orElse("it is off, and no file needs a key");
+        firstWith(KeyNames.UNKNOWN, used)
+                .ifPresent(file -> left.add("the key of " + file.getFileName() + " is unknown, because it is damaged"));
+        return left;
+    }
+
+    private static Optional<Path> firstWith(Optional<String> key, Map<Path, Optional<String>> used) {
+        return used.keySet().stream().filter(file -> key.equals(used.get(file))).findFirst();
+    }
+
+    /** The key file may be among the files that the member does not know, and must not be named with those that can go. */
+    private List<String> aboutOthers(List<Path> others) {
+        List<String> sentences = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        for (Path other : others) {
+            if (keys instanceof KeyFile file && file.liesIn(other)) {
+                sentences.add("the key file " + file.name() + " is beside the data that it protects;"
+                        + " move it to another volume");
+            } else {
+                names.add(other.toAbsolutePath().normalize().toString());
+            }
         }
-        return current.map(name -> "new files use the key " + name).orElse("it is off for new files") + ", but "
-                + String.join(", and ", left) + "; run quoin rewrite";
+        if (!names.isEmpty()) {
+            int shown = Math.min(names.size(), NAMED_PATHS_MAX);
+            sentences.add("no rewrite covers " + String.join(", ", names.subList(0, shown))
+                    + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "")
+                    + ", which may be in clear text or need another key;"
+                    + " delete what you no longer need, and move the rest to another volume");
+        }
+        return sentences;
     }
 
     private static String named(NavigableSet<String> names) {

@@ -2,11 +2,11 @@ package dev.quoin.encryption;
 
 import dev.quoin.api.encryption.EncryptionKeys;
 import dev.quoin.api.storage.RefusedException;
+import dev.quoin.os.SecretFiles;
 import dev.quoin.os.Text;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class KeyFile implements EncryptionKeys {
     static final String SETTING = "encryption-key-file";
 
     private static final int BYTES_MAX = 64 << 10;
+    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
     private final String file;
     private final Map<String, SecretKey> known = new HashMap<>();
@@ -72,9 +74,23 @@ public final class KeyFile implements EncryptionKeys {
                 : List.of(problem + ". The member goes on with its keys, but will not start again");
     }
 
+    /** Returns the path as it was given. */
+    String name() {
+        return file;
+    }
+
+    /** Returns whether the key file is this file, or lies in this directory. */
+    boolean liesIn(Path other) {
+        try {
+            return Path.of(file).toRealPath().startsWith(other.toRealPath());
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
     private KeyList read() throws RefusedException {
         try {
-            KeyList list = KeyList.parse(Text.decode(bytes()));
+            KeyList list = KeyList.parse(text());
             for (Map.Entry<String, SecretKey> key : list.keys().entrySet()) {
                 if (!key.getValue().equals(known.getOrDefault(key.getKey(), key.getValue()))) {
                     throw new IOException("the key " + key.getKey() + " has changed; give a new key a new name");
@@ -92,14 +108,19 @@ public final class KeyFile implements EncryptionKeys {
         return accepted;
     }
 
-    private byte[] bytes() throws IOException {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new IOException("it is longer than " + (BYTES_MAX >> 10) + " KiB");
-            }
-            return bytes;
+    private String text() throws IOException {
+        byte[] bytes = SecretFiles.read(Path.of(file), BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it is longer than " + (BYTES_MAX >> 10) + " KiB");
         }
+        String text = Text.decode(bytes);
+        // In UTF-16, appended ASCII is valid text of another script, and can become part of a comment.
+        if (!KEY.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                .results()
+                .allMatch(key -> text.contains(key.group()))) {
+            throw new IOException("a key was added in another encoding; save it as UTF-8, and add that key again");
+        }
+        return text;
     }
 
     private static String reason(Exception failure) {

@@ -22,7 +22,7 @@ record KeyList(Optional<String> current, Map<String, SecretKey> keys) {
     private static final String NONE = "none";
 
     /** A name is shorter than a key, so that no key is taken for one and then logged. */
-    private static final Pattern LINE = Pattern.compile("([\\w.-]{1,40})\\h*=\\h*([^\\h#]+)\\h*(#.*)?");
+    private static final Pattern LINE = Pattern.compile("([\\w.-]{1,40})\\h*=\\h*([\"']?)([^\\h#]+)\\2\\h*(#.*)?");
 
     private static final Pattern SKIPPED = Pattern.compile("\\h*(#.*)?");
 
@@ -46,9 +46,9 @@ record KeyList(Optional<String> current, Map<String, SecretKey> keys) {
                 throw new IOException("line " + number + " repeats the name " + name);
             }
             if (name.equals(CURRENT)) {
-                current = parts.group(2);
+                current = parts.group(3);
             } else {
-                keys.put(name, key(parts.group(2), number));
+                keys.put(name, key(parts.group(3), number));
             }
         }
         if (current == null || !(current.equals(NONE) || keys.containsKey(current))) {
@@ -67,7 +67,8 @@ record KeyList(Optional<String> current, Map<String, SecretKey> keys) {
         }
         if (bytes.length != DataKey.BYTES) {
             throw new IOException("the key in line " + line + " is not " + DataKey.BYTES
-                    + " bytes in Base64; make one with: openssl rand -base64 32");
+                    + " bytes in Base64; copy it again from where you keep it, because no other key opens its files."
+                    + " Only a key that was never used can be replaced with: openssl rand -base64 32");
         }
         return new SecretKeySpec(bytes, "AES");
     }

@@ -17,6 +17,9 @@ import java.util.Optional;
  */
 final class KeyNames {
 
+    /** Stands for the key of a file whose header is damaged. No key has this name. */
+    static final Optional<String> UNKNOWN = Optional.of("");
+
     private final Disk stored;
     private final Map<Path, Optional<String>> known = new HashMap<>();
 
@@ -24,14 +27,18 @@ final class KeyNames {
         this.stored = stored;
     }
 
-    /** Returns each file's key, which is absent for clear text. It leaves out the files that are empty, damaged or gone. */
+    /** Returns each file's key, which is absent for clear text. It leaves out the files that are empty or gone. */
     synchronized Map<Path, Optional<String>> of(List<Path> files) throws IOException {
         known.keySet().removeIf(file -> !stored.exists(file));
         Map<Path, Optional<String>> names = new LinkedHashMap<>();
         for (Path file : files) {
             Path path = normal(file);
-            if (known.containsKey(path) || read(path)) {
-                names.put(file, known.get(path));
+            try {
+                if (known.containsKey(path) || read(path)) {
+                    names.put(file, known.get(path));
+                }
+            } catch (DamagedFileException e) {
+                names.put(file, UNKNOWN);
             }
         }
         return names;
@@ -44,7 +51,7 @@ final class KeyNames {
             }
             known.put(path, Optional.ofNullable(Header.read(file, path)).map(Header::keyName));
             return true;
-        } catch (NoSuchFileException | DamagedFileException e) {
+        } catch (NoSuchFileException e) {
             return false;
         }
     }

@@ -12,9 +12,11 @@ import dev.quoin.env.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,9 +89,39 @@ class InspectionTest {
     }
 
     @Test
-    void theStatusNamesTheCopiesThatNoRewriteReaches() throws IOException {
-        DirectoryContents kept = new DirectoryContents(List.of(), List.of(), List.of(root.resolve("db.imported")));
-        assertThat(with(FixedKeys.FIRST).status(kept)).last().asString().contains("clear text", "db.imported");
+    void aFileThatNoRewriteReachesCountsAgainstEveryAllClear() throws IOException {
+        Path copy = root.resolve("db.imported");
+        DirectoryContents kept = new DirectoryContents(List.of(), List.of(), List.of(copy));
+        assertThat(with(FixedKeys.FIRST).status(kept))
+                .containsExactly(
+                        "encryption: the files that the member uses have the key k1, but there are others",
+                        "encryption: no rewrite covers " + copy + ", which may be in clear text or need another key;"
+                                + " delete what you no longer need, and move the rest to another volume");
+        assertThat(String.join("\n", with(FixedKeys.OFF).status(kept)))
+                .contains(copy.toString())
+                .doesNotContain("no file needs");
+
+        List<Path> many =
+                IntStream.range(0, 25).mapToObj(i -> root.resolve("copy" + i)).toList();
+        assertThat(with(FixedKeys.FIRST).status(new DirectoryContents(List.of(), List.of(), many)))
+                .last()
+                .asString()
+                .contains("copy9 and 15 more");
+    }
+
+    @Test
+    void nobodyIsAdvisedToDeleteTheKeyFile() throws IOException {
+        Path secrets = Files.createDirectory(root.resolve("secrets"));
+        Path file = Files.writeString(
+                secrets.resolve("keys"),
+                "current = k1\nk1 = " + Base64.getEncoder().encodeToString(FixedKeys.bytes(1)));
+        Encryption encryption = with(new KeyFile(Map.of(KeyFile.SETTING, file)));
+        for (Path other : List.of(secrets, file)) {
+            assertThat(String.join(
+                            "\n", encryption.status(new DirectoryContents(List.of(), List.of(), List.of(other)))))
+                    .contains("the key file " + file + " is beside the data")
+                    .doesNotContain("delete", "all files");
+        }
     }
 
     @Test
@@ -113,12 +145,13 @@ class InspectionTest {
     }
 
     @Test
-    void aDamagedHeaderIsLeftToTheRepair() throws IOException {
+    void aDamagedHeaderStopsNoStartButCountsAgainstTheAllClear() throws IOException {
         renewFile(with(FixedKeys.FIRST));
         byte[] bytes = Files.readAllBytes(root.resolve("state"));
         bytes[30] ^= 1;
         Files.write(root.resolve("state"), bytes);
 
-        assertThat(status(with(FixedKeys.FIRST))).contains("none needs another key");
+        assertThat(status(with(FixedKeys.FIRST))).contains("the key of state is unknown", "run quoin rewrite");
+        assertThat(with(FixedKeys.FIRST).needsRewrite(contents())).isFalse();
     }
 }

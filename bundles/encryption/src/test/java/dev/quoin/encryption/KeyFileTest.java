@@ -1,6 +1,8 @@
 package dev.quoin.encryption;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,8 +11,10 @@ import dev.quoin.api.storage.RefusedException;
 import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +72,7 @@ class KeyFileTest {
             current = k1;current = none    | line 2 repeats the name current
             current = k1;k1 = AQEBAQEB     | the key in line 2 is not 32 bytes in Base64
             current = k1;k1 = ONE!         | the key in line 2 is not 32 bytes in Base64
+            current = k1;k1 = "ONE         | copy it again
             k1 = ONE                       | needs the line "current = NAME"
             current = k2;k1 = ONE          | needs the line "current = NAME"
             current = ONE                  | needs the line "current = NAME"
@@ -80,6 +85,28 @@ class KeyFileTest {
                 .hasMessageContainingAll(path().toString(), message)
                 .hasMessageNotContaining("AQEB")
                 .hasNoCause();
+    }
+
+    @Test
+    void valuesMayStandInQuotes() throws IOException {
+        write("current = \"k1\";k1 = \"ONE\";k2='TWO' # new");
+        KeyFile keys = keyFile();
+        assertThat(keys.current()).contains("k1");
+        assertThat(keys.key("k1")).isEqualTo(FixedKeys.BOTH.key("k1"));
+        assertThat(keys.key("k2")).isEqualTo(FixedKeys.BOTH.key("k2"));
+    }
+
+    @Test
+    void aKeyThatWasAppendedInAnotherEncodingIsNotSkipped() throws IOException {
+        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+            for (String end : List.of("", "\r\n", "\r\n# the next key")) {
+                for (String appended : List.of("k2 = TWO;", ";k2 = TWO;")) {
+                    Files.writeString(path(), text("\ufeffcurrent = k1;k1 = ONE") + end, charset);
+                    Files.writeString(path(), text(appended), StandardOpenOption.APPEND);
+                    assertThatThrownBy(keyFile()::current).hasMessageContaining("save it as UTF-8");
+                }
+            }
+        }
     }
 
     @Test

@@ -5,10 +5,12 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.status.Problem;
 import dev.quoin.api.status.StatusSource;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,20 +36,24 @@ final class AutomaticRewrite implements StatusSource {
         Operation begin() throws OperationException;
     }
 
+    /** Asks the providers whether they demand a rewrite, and may block on disk I/O. */
+    @FunctionalInterface
+    interface Demand {
+        boolean exists() throws IOException;
+    }
+
     private final BooleanSupplier serving;
-    private final BooleanSupplier needed;
+    private final Demand needed;
     private final Beginning beginning;
     private final LongSupplier nanos;
     private @Nullable Operation attempt;
     private Duration pause = Duration.ZERO;
     private long pausedAt;
     private volatile List<Problem> problems = List.of();
+    private volatile List<Problem> unanswered = List.of();
 
-    /**
-     * @param needed may block on disk I/O
-     * @param nanos a monotonic clock
-     */
-    AutomaticRewrite(BooleanSupplier serving, BooleanSupplier needed, Beginning beginning, LongSupplier nanos) {
+    /** @param nanos a monotonic clock */
+    AutomaticRewrite(BooleanSupplier serving, Demand needed, Beginning beginning, LongSupplier nanos) {
         this.serving = serving;
         this.needed = needed;
         this.beginning = beginning;
@@ -59,7 +65,17 @@ final class AutomaticRewrite implements StatusSource {
         if (!serving.getAsBoolean() || (attempt != null && !attempt.step().isLast())) {
             return;
         }
-        if (!needed.getAsBoolean()) {
+        boolean demanded;
+        try {
+            demanded = needed.exists();
+            unanswered = List.of();
+        } catch (IOException e) {
+            // A rewrite prevents a provider's rollback, so none begins without a demand.
+            unanswered = List.of(Problem.Code.BACKGROUND_TASKS.with("some files may lack a provider's protection,"
+                    + " because " + e.getMessage() + "; check that bundle and its configuration"));
+            return;
+        }
+        if (!demanded) {
             attempt = null;
             pause = Duration.ZERO;
             problems = List.of();
@@ -94,6 +110,6 @@ final class AutomaticRewrite implements StatusSource {
 
     @Override
     public List<Problem> problems() {
-        return problems;
+        return Stream.concat(problems.stream(), unanswered.stream()).toList();
     }
 }

@@ -70,7 +70,7 @@ record RewriteOperation(BundleContext context, BackendMigrations moves, Supplier
         for (Path path : setAside) {
             text.append("\nwarning: ")
                     .append(path)
-                    .append(" was set aside earlier, and is as it was; delete it when you no longer need it");
+                    .append(" was not rewritten, because it was set aside or is not the member's own");
         }
         return text.toString();
     }

@@ -7,6 +7,7 @@ import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Step.Outcome;
 import dev.quoin.operations.work.OperationPolicy;
 import dev.quoin.operations.work.RunningOperation;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,17 @@ final class AutomaticRewriteTest {
     private boolean serving = true;
     private boolean needed = true;
     private boolean busy;
+    private boolean failing;
     private long nanos;
     private final AutomaticRewrite rewrites =
-            new AutomaticRewrite(() -> serving, () -> needed, this::begin, () -> nanos);
+            new AutomaticRewrite(() -> serving, this::demanded, this::begin, () -> nanos);
+
+    private boolean demanded() throws IOException {
+        if (failing) {
+            throw new IOException("the bundle vault cannot inspect the data directory");
+        }
+        return needed;
+    }
 
     private Operation begin() throws OperationException {
         if (busy) {
@@ -81,6 +90,24 @@ final class AutomaticRewriteTest {
         needed = false;
         end(Outcome.DONE);
         assertThat(rewrites.problems()).isEmpty();
+    }
+
+    @Test
+    void anInspectorThatFailsIsAProblemAndNeitherYesNorNo() {
+        failing = true;
+        rewrites.look();
+        assertThat(begun).isEmpty();
+        assertThat(rewrites.problems()).singleElement().asString().contains("the bundle vault");
+
+        failing = false;
+        rewrites.look();
+        assertThat(rewrites.problems()).isEmpty();
+        end(Outcome.CANCELLED);
+        failing = true;
+        rewrites.look();
+        assertThat(rewrites.problems()).hasSize(2);
+        failing = false;
+        assertPauses(AutomaticRewrite.PAUSE_MAX);
     }
 
     @ParameterizedTest

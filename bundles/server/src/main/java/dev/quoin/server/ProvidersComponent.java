@@ -75,7 +75,7 @@ public final class ProvidersComponent implements Providers {
     }
 
     @Override
-    public boolean needsRewrite() {
+    public boolean needsRewrite() throws IOException {
         return providers.needsRewrite();
     }
 

@@ -16,10 +16,12 @@ import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.TextFiles;
 import dev.quoin.server.providers.DirectoryListing;
+import dev.quoin.server.providers.FileRole;
 import dev.quoin.server.raft.CommittedLog;
 import dev.quoin.server.snapshot.SnapshotTaker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -48,20 +51,7 @@ final class Rewrite {
     private static final long SPARE_BYTES = 128L << 20;
 
     private static final long POLL_MILLIS = 100;
-    private static final int COPY_BYTES = 1 << 20;
-
-    private static final List<String> SMALL_FILES = List.of(
-            DataLayout.STATE,
-            DataLayout.FENCED,
-            DataLayout.OWED,
-            DataLayout.JOINED,
-            DataLayout.FOUNDERS,
-            DataLayout.JOINING,
-            DataLayout.DEPARTURE,
-            DataLayout.FORCED,
-            DataLayout.FORCE_USED,
-            DataLayout.FORKS,
-            DataLayout.OTHER_HISTORY);
+    private static final int PIECE_BYTES = 1 << 20;
 
     private interface Condition {
         boolean holds() throws IOException;
@@ -84,7 +74,7 @@ final class Rewrite {
         snapshots = server.consensus().snapshots();
     }
 
-    /** Returns what was set aside. */
+    /** Returns what the directory holds beside the files in use. */
     List<Path> run() throws IOException {
         // First, so that each attempt without a quorum or without room does not leave one more segment.
         applyEntry();
@@ -97,7 +87,7 @@ final class Rewrite {
 
         enter(Step.SMALL_FILES);
         TextFiles files = new TextFiles(directory, disk);
-        for (String name : SMALL_FILES) {
+        for (String name : FileRole.TEXT_FILES) {
             files.rewrite(name);
         }
         rewriteReserve();
@@ -153,7 +143,7 @@ final class Rewrite {
         }
     }
 
-    /** The file has only random bytes, but in the format of an earlier provider. */
+    /** Replaces the reserve with one that takes as much space. Its bytes are random, so the old ones are not read, and may be damaged. */
     private void rewriteReserve() throws IOException {
         Path reserve = directory.backend().resolve(DataLayout.BACKEND_RESERVE);
         if (!disk.exists(reserve)) {
@@ -163,11 +153,12 @@ final class Rewrite {
         Path copy = directory.snap().resolve("tmp0");
         disk.delete(copy);
         try {
-            try (DiskFile from = disk.openReadOnly(reserve);
-                    DiskFile to = disk.create(copy)) {
-                ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
-                for (long at = 0; from.read(buffer.clear(), at) > 0; at += buffer.limit()) {
-                    to.write(buffer.flip(), at);
+            long space = Files.size(reserve) - PIECE_BYTES / 2;
+            try (DiskFile to = disk.create(copy)) {
+                byte[] piece = new byte[PIECE_BYTES];
+                for (long at = 0; Math.max(at, Files.size(copy)) < space; at += piece.length) {
+                    ThreadLocalRandom.current().nextBytes(piece);
+                    to.write(ByteBuffer.wrap(piece), at);
                     // One large sync would stall the WAL's.
                     to.sync();
                 }

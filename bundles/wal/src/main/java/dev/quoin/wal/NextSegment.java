@@ -168,6 +168,13 @@ final class NextSegment implements AutoCloseable {
         }
     }
 
+    /** Closes, and also removes what an earlier run has prepared, so that every later segment is a new file. */
+    void discard() throws IOException {
+        close();
+        disk.delete(path(0));
+        disk.delete(path(1));
+    }
+
     /** Waits for a preparation under way and removes its file. That one failed does not matter any more. */
     @Override
     public void close() throws IOException {

@@ -155,7 +155,7 @@ final class SegmentedLog implements WriteAheadLog {
             syncWritten();
         } else {
             // The prepared file was created before the request.
-            next.close();
+            next.discard();
             cut();
             request.complete(lastIndex + 1);
         }

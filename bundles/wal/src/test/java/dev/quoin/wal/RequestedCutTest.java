@@ -3,6 +3,9 @@ package dev.quoin.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.forwarding.ForwardingDisk;
+import dev.quoin.api.forwarding.ForwardingDiskFile;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.SnapshotMark;
@@ -10,6 +13,7 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +45,39 @@ final class RequestedCutTest {
         assertThat(disk.list(directory)).containsExactly("0000000000000001-0000000000000002.wal");
         try (WriteAheadLog log = logs.open(directory, mark)) {
             assertThat(log.takeContent().entries()).map(Entry::index).containsExactly(4L);
+        }
+    }
+
+    @Test
+    void noSegmentThatWasPreparedBeforeACrashOutlastsTheCut() throws IOException {
+        Disk unreserved = new ForwardingDisk() {
+            @Override
+            protected Disk delegate() {
+                return disk;
+            }
+
+            @Override
+            public DiskFile create(Path file) throws IOException {
+                DiskFile created = super.create(file);
+                return new ForwardingDiskFile() {
+                    @Override
+                    protected DiskFile delegate() {
+                        return created;
+                    }
+
+                    @Override
+                    public boolean reserve(Path path, long from) {
+                        return false;
+                    }
+                };
+            }
+        };
+        SegmentedLogs plain = new SegmentedLogs(unreserved, new SystemClock(), Runnable::run, 4096);
+        try (WriteAheadLog log = plain.create(directory, new byte[] {7})) {
+            Files.writeString(directory.resolve("1.tmp"), "in the format of an earlier provider");
+            plain.cutAtNextSync(directory);
+            log.sync();
+            assertThat(disk.list(directory)).allMatch(name -> name.endsWith(".wal"));
         }
     }
 

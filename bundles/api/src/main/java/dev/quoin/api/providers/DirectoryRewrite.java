@@ -35,7 +35,7 @@ public interface DirectoryRewrite {
         /**
          * Blocks until the old files are gone. A crash or a failure at any point leaves a directory that has all data.
          *
-         * @return the files and directories that were set aside for the operator, and are neither rewritten nor deleted
+         * @return the files and directories that were set aside or are unknown, and are neither rewritten nor deleted
          * @throws java.util.concurrent.CancellationException if the listener has canceled it
          * @throws IOException also if the member has restarted since {@link #begin}, because its providers may then be others
          */

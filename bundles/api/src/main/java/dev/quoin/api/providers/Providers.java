@@ -30,8 +30,12 @@ public interface Providers {
     /** Returns what the providers' inspectors say of the member's data directory. It blocks on disk I/O. */
     List<String> notes();
 
-    /** Returns whether an inspector demands a rewrite of the member's data directory now. It blocks on disk I/O. */
-    boolean needsRewrite();
+    /**
+     * Returns whether an inspector demands a rewrite of the member's data directory now. It blocks on disk I/O.
+     *
+     * @throws IOException if none does, but one has failed. The message quotes no secret
+     */
+    boolean needsRewrite() throws IOException;
 
     /**
      * Returns the best providers to an offline tool, in a framework without a member. It blocks on disk I/O. Call it once they are

@@ -34,7 +34,8 @@ public interface DirectoryInspector {
     /**
      * Returns whether the member must rewrite its directory without waiting for {@code quoin rewrite}, because some files lack a
      * protection that was asked for. A serving member asks every few seconds, and names only its store, WAL segments, snapshots and
-     * checkpoints. After a rewrite, the provider can no longer be removed by a rollback.
+     * checkpoints. After a rewrite, the provider can no longer be removed by a rollback. An exception begins no rewrite, and is a problem in
+     * the member's status.
      */
     default boolean needsRewrite(DirectoryContents contents) throws IOException {
         return false;

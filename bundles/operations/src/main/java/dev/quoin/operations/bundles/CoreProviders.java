@@ -3,11 +3,11 @@ package dev.quoin.operations.bundles;
 import dev.quoin.api.providers.CoreService;
 import dev.quoin.api.providers.Provider;
 import dev.quoin.api.providers.Providers;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -29,7 +29,7 @@ public record CoreProviders(BundleContext context) {
     }
 
     /** See {@link Providers#needsRewrite}. */
-    public boolean needRewrite() {
+    public boolean needRewrite() throws IOException {
         return ask(Providers::needsRewrite, false);
     }
 
@@ -80,7 +80,11 @@ public record CoreProviders(BundleContext context) {
         }
     }
 
-    private <T> T ask(Function<Providers, T> question, T absent) {
+    private interface Question<T, E extends Exception> {
+        T apply(Providers providers) throws E;
+    }
+
+    private <T, E extends Exception> T ask(Question<T, E> question, T absent) throws E {
         ServiceReference<Providers> reference = context.getServiceReference(Providers.class);
         Providers providers = reference == null ? null : context.getService(reference);
         if (providers == null) {

@@ -45,13 +45,15 @@ public record TextFiles(DataDirectory directory, Disk disk) {
         }
     }
 
-    /** Replaces a file with a new one of the same content, if it exists. */
+    /** Replaces a file with a new one of the same content, if it exists. It leaves no unfinished one from before a crash. */
     public void rewrite(String name) throws IOException {
         CHANGES.writeLock().lock();
         try {
             String content = text(name);
             if (content != null) {
                 replace(name, content);
+            } else {
+                disk.delete(unfinished(name));
             }
         } finally {
             CHANGES.writeLock().unlock();
@@ -62,7 +64,7 @@ public record TextFiles(DataDirectory directory, Disk disk) {
         if (content == null) {
             disk.delete(path(name));
         } else {
-            Path unfinished = path(name + ".tmp");
+            Path unfinished = unfinished(name);
             disk.delete(unfinished);
             try (DiskFile file = disk.create(unfinished)) {
                 file.write(ByteBuffer.wrap(content.getBytes(UTF_8)), 0);
@@ -71,6 +73,10 @@ public record TextFiles(DataDirectory directory, Disk disk) {
             disk.rename(unfinished, path(name));
         }
         disk.syncDirectory(directory.snap());
+    }
+
+    private Path unfinished(String name) {
+        return path(name + ".tmp");
     }
 
     public Path path(String name) {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -123,10 +124,10 @@ public final class FrameworkProviders implements Providers, AutoCloseable {
     }
 
     @Override
-    public boolean needsRewrite() {
+    public boolean needsRewrite() throws IOException {
+        Optional<DataDirectory> directory = guard.directory();
         // The rollback of a provider that is on trial needs the old files.
-        return changes.isEmpty()
-                && guard.directory().filter(inspectors::needRewrite).isPresent();
+        return changes.isEmpty() && directory.isPresent() && inspectors.needRewrite(directory.get());
     }
 
     @Override

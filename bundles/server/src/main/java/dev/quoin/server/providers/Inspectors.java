@@ -11,12 +11,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /** Calls the providers' {@link DirectoryInspector} services. Without one, it does not even list the directory. Any thread that may block. */
 record Inspectors(BundleContext context) {
+
+    private static final int LOOKS_MAX = 5;
 
     /** Throws if an inspector refuses the directory, or fails. */
     void check(DataDirectory directory) throws IOException {
@@ -41,28 +44,54 @@ record Inspectors(BundleContext context) {
         List<String> notes = new ArrayList<>();
         for (ServiceReference<DirectoryInspector> reference : references()) {
             String bundle = name(reference);
-            // The message of a failure could quote a secret, and other members read the status.
             SafeCaller.run(
-                    () -> notes.addAll(List.copyOf(fetch(reference).status(DirectoryListing.of(directory)))),
-                    failure -> notes.add("the bundle " + bundle + " cannot inspect the data directory: "
-                            + failure.getClass().getName()));
+                    () -> notes.addAll(status(fetch(reference), directory)),
+                    failure -> notes.add(failed(bundle, failure)));
             context.ungetService(reference);
         }
         return notes;
     }
 
-    /** Returns whether an inspector demands a rewrite. One that fails does not. */
-    boolean needRewrite(DataDirectory directory) {
+    /** A file that is renamed after the listing escapes the inspector, so an answer counts only if no name has appeared meanwhile. */
+    static List<String> status(DirectoryInspector inspector, DataDirectory directory) throws IOException {
+        DirectoryContents before = DirectoryListing.forStatus(directory);
+        for (int look = 0; look < LOOKS_MAX; look++) {
+            List<String> sentences = List.copyOf(inspector.status(before));
+            DirectoryContents after = DirectoryListing.forStatus(directory);
+            if (Set.copyOf(before.files()).containsAll(after.files())
+                    && before.stores().containsAll(after.stores())) {
+                return sentences;
+            }
+            before = after;
+        }
+        return List.of("the data directory changes too fast to be inspected; ask again");
+    }
+
+    /** Returns whether an inspector demands a rewrite. Throws if none does, but one has failed. */
+    boolean needRewrite(DataDirectory directory) throws IOException {
+        List<String> failures = new ArrayList<>();
         for (ServiceReference<DirectoryInspector> reference : references()) {
+            String bundle = name(reference);
             boolean needed = SafeCaller.call(
-                    () -> fetch(reference).needsRewrite(DirectoryListing.replacedByRewrite(directory)),
-                    failure -> false);
+                    () -> fetch(reference).needsRewrite(DirectoryListing.replacedByRewrite(directory)), failure -> {
+                        failures.add(failed(bundle, failure));
+                        return false;
+                    });
             context.ungetService(reference);
             if (needed) {
                 return true;
             }
         }
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join(", and ", failures));
+        }
         return false;
+    }
+
+    /** The message of a failure could quote a secret, and other members read the status. */
+    private static String failed(String bundle, Throwable failure) {
+        return "the bundle " + bundle + " cannot inspect the data directory: "
+                + failure.getClass().getName();
     }
 
     boolean has(String bundle) {

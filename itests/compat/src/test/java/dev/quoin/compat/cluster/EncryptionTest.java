@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EncryptionTest {
 
     /** In every key, value and name that the test writes. */
-    private static final String MARKER = "MaRkEr";
+    static final String MARKER = "MaRkEr";
 
     private static final String BCRYPT_HASH = "$2a$10$";
     private static final String VALUE = (MARKER + "-value ").repeat(80);
@@ -276,7 +276,7 @@ class EncryptionTest {
         }
     }
 
-    private static List<Path> inClearText(Server member) throws IOException {
+    static List<Path> inClearText(Server member) throws IOException {
         List<Path> found = new ArrayList<>();
         List<Path> files = files(member.data());
         assertThat(files).anyMatch(file -> file.toString().endsWith(".wal"));

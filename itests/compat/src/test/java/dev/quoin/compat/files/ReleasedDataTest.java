@@ -87,6 +87,7 @@ class ReleasedDataTest {
             member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
             assertThat(member.print("put", "new", "value")).isEqualTo("OK\n");
             assertThat(member.tryPrint("put", "frozen", "value")).contains("not that key");
+            assertIsEncryptedWhole(member);
         }
         String from = "--from=" + directory.resolve("archive");
         assertThat(Tools.quoin("archive", "verify", from).status()).isZero();
@@ -109,7 +110,17 @@ class ReleasedDataTest {
             assertThat(member.print("endpoint", "hashkv", "--rev=50")).contains(", 1005481767");
             member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
             assertThat(member.print("put", "new", "value")).isEqualTo("OK\n");
+            if (engine.equals("rocksdb")) {
+                assertIsEncryptedWhole(member);
+            }
         }
+    }
+
+    /** Neither a deployment, an installed bundle nor anything that the release has left counts as an unknown file. */
+    private void assertIsEncryptedWhole(Server member) throws Exception {
+        Path keys = Files.writeString(directory.resolve("keys"), "current = k1\nk1 = " + "A".repeat(43) + "=");
+        member.flags("--encryption-key-file=" + keys).restart();
+        member.await("encrypted files", () -> member.quoin("status").contains("all files use the key k1"));
     }
 
     @ParameterizedTest

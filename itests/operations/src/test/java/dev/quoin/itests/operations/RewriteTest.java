@@ -33,8 +33,8 @@ final class RewriteTest {
             KilledMember.write(member.startReady(), 0, 10);
             Cluster.put(member, "secret", Rotating.SECRET);
             assertThat(Rotating.inClear(member.data())).isNotEmpty();
-            Path aside = Files.createFile(member.data().resolve("member/snap/db.imported"));
-            Path foreign = Files.createFile(member.data().resolve("member/snap/backup.db"));
+            Path aside = Files.writeString(member.data().resolve("member/snap/db.imported"), "copy");
+            Path foreign = Files.writeString(member.data().resolve("member/snap/backup.db"), "copy");
 
             member.quoin("bundle", "install", jar("1"));
             assertThat(member.quoin("rewrite"))
@@ -42,7 +42,8 @@ final class RewriteTest {
                             "writing a checkpoint",
                             "was rewritten",
                             "the files have the keys [1]",
-                            aside + " was set aside");
+                            aside + " was not rewritten",
+                            foreign + " was not rewritten");
             assertThat(Rotating.inClear(member.data())).isEmpty();
             assertThat(foreign).exists();
 
