@@ -42,7 +42,8 @@ record CandidateJar(Path file, String name, String version, boolean mayProvide) 
                             "Use the jar that the bundle's build produced. " + InstallWarnings.LAST_LINE));
             return new CandidateJar(file, name, manifest.version(), CoreService.mayBeProvidedBy(manifest::header));
         } catch (IOException e) {
-            throw new OperationException(file + " is not a jar: " + e.getMessage(), "Pass the bundle's jar.", e);
+            // Without its cause, whose stack trace the member would log.
+            throw new OperationException(file + " is not a jar: " + e.getMessage(), "Pass the bundle's jar.");
         }
     }
 }
