@@ -182,6 +182,7 @@
           <systemPropertyVariables>
             <full>${full}</full>
             <quoin.home>${quoin.home}</quoin.home>
+            <quoin.version>${project.version}</quoin.version>
             <quoin.rocksdb>${project.basedir}/../../bundles/backend.rocksdb/target/backend.rocksdb-${project.version}.jar</quoin.rocksdb>
           </systemPropertyVariables>
         </configuration>

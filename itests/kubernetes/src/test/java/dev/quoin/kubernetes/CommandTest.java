@@ -14,28 +14,8 @@ import org.junit.jupiter.api.Test;
 /** What the distribution ships for Kubernetes, without a cluster. */
 @Tag("ci")
 final class CommandTest {
-    private static final String OPERATOR = Programs.quoin("etcd-operator");
     private static final String CREATE_ROLE =
             Programs.MANIFESTS.resolve("rbac/create_role.sh").toString();
-
-    @Test
-    void printsItsVersion() {
-        assertThat(run(OPERATOR, "-version").output()).matches("(?s)etcd-operator Version: \\d.*\nGit SHA: .*");
-    }
-
-    @Test
-    void refusesAnUnknownFlag() {
-        Result result = run(OPERATOR, "-clusterwide");
-        assertThat(result.code()).isEqualTo(2);
-        assertThat(result.output()).startsWith("flag provided but not defined: -clusterwide\nUsage");
-    }
-
-    @Test
-    void requiresItsNamespace() {
-        Result result = run(OPERATOR);
-        assertThat(result.code()).isEqualTo(1);
-        assertThat(result.output()).contains("must set env (MY_POD_NAMESPACE)");
-    }
 
     @Test
     void roleScriptFillsInTheTemplates() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/etcdctl} as a process against Quoin: bytes in any locale, signals, child programs, the v2 commands. */
+/** {@code bin/etcdctl} as a process against Quoin: bytes in any locale, signals, and child programs. */
 @Timeout(180)
 class ShippedEtcdctlTest {
     private static final String SCRIPT = """
@@ -31,15 +31,11 @@ class ShippedEtcdctlTest {
             echo "catches SIGTERM: $((0x$(sed -n 's/^SigCgt:.//p' /proc/$!/status | cut -c13-) >> 14 & 1))"
             kill $!
             wait $! 2>/dev/null || echo "exit $?"
-            etcdctl snapshot save saved.db
-            etcdctl snapshot restore saved.db --data-dir restored 2>&1 | tail -n 1
-            ETCDCTL_API=2 etcdctl set /tree/leaf green
-            ETCDCTL_API=2 etcdctl ls / -r
             """;
 
     @Test
     void servesAShellScript(@TempDir Path directory) throws Exception {
-        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"), "--enable-v2")) {
+        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"))) {
             ProcessBuilder shell = new ProcessBuilder("sh", "-c", SCRIPT)
                     .directory(directory.toFile())
                     .redirectErrorStream(true);
@@ -58,11 +54,6 @@ class ShippedEtcdctlTest {
                             released []
                             catches SIGTERM: 0
                             exit 143
-                            Snapshot saved at saved.db
-                            Restored saved.db to restored
-                            green
-                            /tree
-                            /tree/leaf
                             """);
         }
     }

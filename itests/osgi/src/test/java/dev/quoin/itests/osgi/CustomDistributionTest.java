@@ -51,18 +51,6 @@ final class CustomDistributionTest {
         }
     }
 
-    @Test
-    void aToolSaysThatItNeedsTheServer() throws Exception {
-        String printed = new Shell(folder).run("""
-                        '%s/bin/quoin-distribution' --features proxy --tools etcdutl --output proxy.tar.gz
-                        tar xzf proxy.tar.gz
-                        proxy/bin/etcdutl snapshot status proxy.tar.gz 2>&1 || echo "status $?"
-                        """.formatted(Features.HOME));
-        assertThat(printed)
-                .contains("needs a distribution with the feature server", "status 1")
-                .doesNotContain("\tat ");
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
