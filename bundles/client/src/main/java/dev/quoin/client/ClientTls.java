@@ -1,23 +1,15 @@
 package dev.quoin.client;
 
+import dev.quoin.client.tls.ClientContexts;
 import dev.quoin.client.tls.FileIdentity;
-import dev.quoin.client.tls.InsecureTrust;
-import dev.quoin.client.tls.ServerTrust;
-import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.SystemAuthorities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** TLS settings of a client, from the PEM files that {@code etcdctl} takes. */
@@ -75,33 +67,17 @@ public final class ClientTls {
             throw new IOException("KeyFile and CertFile must both be present[key: " + Objects.toString(keyFile, "")
                     + ", cert: " + Objects.toString(certFile, "") + "]");
         }
-        if (Boolean.getBoolean(Certificates.ACCEPT_PROPERTY)) {
-            Certificates.acceptInHandshakes();
+        FileIdentity identity =
+                certFile == null || keyFile == null ? null : new FileIdentity(certFile, keyFile, check::check);
+        if (skipVerify) {
+            return of(ClientContexts.of(identity, null));
         }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    certFile == null || keyFile == null
-                            ? null
-                            : new KeyManager[] {new FileIdentity(certFile, keyFile, check::check)},
-                    skipVerify ? new TrustManager[] {new InsecureTrust()} : trust(caFile),
-                    null);
-            return of(context);
+            return of(ClientContexts.of(
+                    identity, caFile == null ? SystemAuthorities.of(System.getenv()) : Pem.certificates(caFile)));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
-    }
-
-    private static TrustManager[] trust(@Nullable Path caFile) throws IOException, GeneralSecurityException {
-        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-        authorities.load(null, null);
-        for (X509Certificate certificate :
-                caFile == null ? SystemAuthorities.of(System.getenv()) : Pem.certificates(caFile)) {
-            authorities.setCertificateEntry("ca-" + authorities.size(), certificate);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(authorities);
-        return new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0])};
     }
 
     /**

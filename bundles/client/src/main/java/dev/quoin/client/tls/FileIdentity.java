@@ -27,25 +27,37 @@ public final class FileIdentity extends X509ExtendedKeyManager {
 
     private record Pair(List<X509Certificate> chain, PrivateKey key) {}
 
-    private final Path certFile;
-    private final Path keyFile;
-    private final Check check;
+    private interface Source {
+        Pair read() throws IOException;
+    }
+
+    private final Source source;
     private volatile Pair pair;
 
     public FileIdentity(Path certFile, Path keyFile, Check check) throws IOException {
-        this.check = check;
-        this.certFile = certFile;
-        this.keyFile = keyFile;
-        pair = read(certFile, keyFile, check);
+        this(() -> {
+            Pair pair = pair(Pem.certificates(certFile), Pem.privateKey(keyFile), keyFile + ", " + certFile);
+            check.check(pair.chain().get(0));
+            return pair;
+        });
     }
 
-    private static Pair read(Path certFile, Path keyFile, Check check) throws IOException {
-        Pair pair = new Pair(Pem.certificates(certFile), Pem.privateKey(keyFile));
-        if (!matches(pair.key(), pair.chain().get(0).getPublicKey())) {
-            throw new IOException("tls: private key does not match public key (" + keyFile + ", " + certFile + ")");
+    private FileIdentity(Source source) throws IOException {
+        this.source = source;
+        pair = source.read();
+    }
+
+    /** For a key that has been read, and has no file. An error names the key and the certificate by {@code names}. */
+    public static FileIdentity of(List<X509Certificate> chain, PrivateKey key, String names) throws IOException {
+        Pair fixed = pair(chain, key, names);
+        return new FileIdentity(() -> fixed);
+    }
+
+    private static Pair pair(List<X509Certificate> chain, PrivateKey key, String names) throws IOException {
+        if (!matches(key, chain.get(0).getPublicKey())) {
+            throw new IOException("tls: private key does not match public key (" + names + ")");
         }
-        check.check(pair.chain().get(0));
-        return pair;
+        return new Pair(chain, key);
     }
 
     private static boolean matches(PrivateKey key, PublicKey certified) {
@@ -69,7 +81,7 @@ public final class FileIdentity extends X509ExtendedKeyManager {
 
     private Pair reload() {
         try {
-            return read(certFile, keyFile, check);
+            return source.read();
         } catch (IOException e) {
             return pair; // The files are being replaced, or the new certificate is refused.
         }

@@ -1,30 +1,34 @@
 package dev.quoin.operator.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.client.ClientTls;
+import dev.quoin.client.tls.ClientContexts;
+import dev.quoin.client.tls.FileIdentity;
+import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.gocompat.pem.PemBlock;
+import dev.quoin.gocompat.pem.PrivateKeys;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A client of etcd whose TLS files come from a Secret. They stay in a private temporary directory until it is closed. */
+/** A client of etcd whose certificates and key come from a Secret, and stay in memory. */
 public final class EtcdConnection implements AutoCloseable {
     private static final String CA = "etcd-client-ca.crt";
     private static final String CERT = "etcd-client.crt";
     private static final String KEY = "etcd-client.key";
 
     private final Client client;
-    private final @Nullable Path directory;
     private final @Nullable ClientTls tls;
 
-    private EtcdConnection(Client client, @Nullable Path directory, @Nullable ClientTls tls) {
+    private EtcdConnection(Client client, @Nullable ClientTls tls) {
         this.tls = tls;
         this.client = client;
-        this.directory = directory;
     }
 
     /**
@@ -35,23 +39,24 @@ public final class EtcdConnection implements AutoCloseable {
      */
     public static EtcdConnection open(ClientBuilder builder, @Nullable Secret tls) throws IOException {
         if (tls == null) {
-            return new EtcdConnection(builder.build(), null, null);
+            return new EtcdConnection(builder.build(), null);
         }
-        Path directory = Files.createTempDirectory("etcd-operator-tls");
+        Map<String, byte[]> files = TlsKeys.CLIENT.read(tls);
+        FileIdentity identity = FileIdentity.of(
+                Pem.certificates(requireNonNull(files.get(CERT)), CERT),
+                privateKey(requireNonNull(files.get(KEY))),
+                KEY + ", " + CERT);
+        ClientTls settings =
+                ClientTls.of(ClientContexts.of(identity, Pem.certificates(requireNonNull(files.get(CA)), CA)));
+        return new EtcdConnection(builder.tls(settings).build(), settings);
+    }
+
+    private static PrivateKey privateKey(byte[] pem) throws IOException {
         try {
-            for (var file : TlsKeys.CLIENT.read(tls).entrySet()) {
-                Files.write(directory.resolve(file.getKey()), file.getValue());
-            }
-            ClientTls files =
-                    ClientTls.fromFiles(directory.resolve(CA), directory.resolve(CERT), directory.resolve(KEY), false);
-            return new EtcdConnection(builder.tls(files).build(), directory, files);
-        } catch (IOException e) {
-            delete(directory);
-            // Without the random directory the message is the same at each attempt.
-            throw new IOException(String.valueOf(e.getMessage()).replace(directory + "/", ""), e);
-        } catch (RuntimeException e) {
-            delete(directory);
-            throw e;
+            return PrivateKeys.first(PemBlock.all(pem))
+                    .orElseThrow(() -> new IOException("no unencrypted PEM private key in " + KEY));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("invalid private key in " + KEY, e);
         }
     }
 
@@ -67,19 +72,5 @@ public final class EtcdConnection implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        if (directory != null) {
-            delete(directory);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try {
-            for (String key : List.of(CA, CERT, KEY)) {
-                Files.deleteIfExists(directory.resolve(key));
-            }
-            Files.delete(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -24,6 +24,7 @@ import dev.quoin.operator.storage.Transfer;
 import dev.quoin.operator.storage.WorkDirectory;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -654,7 +655,12 @@ final class BackupReconcilerTest {
             now = now.plus(Duration.ofMinutes(minutes));
             S3.refused = request -> request.method.equals("GET") && !isListing(request);
         }
-        assertThat(snapshots).hasSize(1);
+        assertThat(snapshots)
+                .singleElement()
+                .satisfies(name -> assertThat(directory.resolve("work").resolve(name))
+                        .content(StandardCharsets.ISO_8859_1)
+                        .as("the snapshot waits in encrypted form")
+                        .doesNotContain("consistent_index"));
         assertThat(status("b").path("failures").asInt()).isEqualTo(3);
         assertThat(metrics.text()).contains("_failing{namespace=\"team\",name=\"b\"} 1");
 

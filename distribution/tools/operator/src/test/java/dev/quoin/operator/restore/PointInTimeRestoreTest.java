@@ -25,6 +25,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,6 +223,12 @@ final class PointInTimeRestoreTest extends RestoreFixture {
     void restoresThePointAlsoAfterARestartOfTheOperator(String point, long revision) throws IOException {
         API.apply("EtcdRestore", "r", "spec: {volume: {path: archive}, " + point + "}");
         reconcile("r");
+        assertThat(directory.resolve("work").toFile().listFiles())
+                .singleElement()
+                .satisfies(file -> assertThat(file)
+                        .content(StandardCharsets.ISO_8859_1)
+                        .as("the export waits in encrypted form")
+                        .doesNotContain("consistent_index"));
         restartOperator();
         runToEnd("r");
 
