@@ -2,8 +2,13 @@ package dev.quoin.settings;
 
 import dev.quoin.api.settings.SettingsCheck;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
 import java.util.Dictionary;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -16,6 +21,10 @@ final class ConfigAdminStore implements EffectiveSettings.Store {
     /** Any bundle may receive the configuration. */
     private static final String ANY_LOCATION = "?";
 
+    /** The keys that may hold a password. */
+    private static final Set<String> PASSWORDS =
+            Set.of("join-user", "join-password", "discovery-user", "discovery-password");
+
     private final ConfigurationAdmin admin;
 
     ConfigAdminStore(ConfigurationAdmin admin) {
@@ -24,9 +33,31 @@ final class ConfigAdminStore implements EffectiveSettings.Store {
 
     @Override
     public @Nullable Map<String, Object> read(String pid) throws IOException {
+        return stored(pid + SettingsCheck.EFFECTIVE);
+    }
+
+    /**
+     * Returns a delivered configuration with its passwords as the user has written them. A container replaces a placeholder such as
+     * {@code $[secret:name]} at each delivery, also of the effective configuration, so the password need not get into its files.
+     */
+    Map<String, Object> withPlaceholders(String pid, Map<String, Object> delivered) {
+        if (Collections.disjoint(delivered.keySet(), PASSWORDS)) {
+            return delivered;
+        }
+        Map<String, Object> values = new TreeMap<>(delivered);
+        try {
+            Map<String, Object> written = Objects.requireNonNullElse(stored(pid), Map.of());
+            PASSWORDS.forEach(key -> values.computeIfPresent(key, written::getOrDefault));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return values;
+    }
+
+    private @Nullable Map<String, Object> stored(String pid) throws IOException {
         Configuration[] found;
         try {
-            found = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + pid + SettingsCheck.EFFECTIVE + ")");
+            found = admin.listConfigurations("(" + Constants.SERVICE_PID + "=" + pid + ")");
         } catch (InvalidSyntaxException e) {
             throw new IllegalArgumentException(pid, e);
         }

@@ -20,13 +20,15 @@ import org.osgi.service.component.annotations.Reference;
 /** Receives the configurations that users write. */
 @Component(immediate = true)
 public final class SettingsComponent implements SettingsCheck {
+    private final ConfigAdminStore store;
     private final EffectiveSettings settings;
     private final List<ServiceRegistration<?>> receivers = new ArrayList<>();
     private boolean closed;
 
     @Activate
     public SettingsComponent(@Reference ConfigurationAdmin admin) {
-        settings = new EffectiveSettings(new ConfigAdminStore(admin));
+        store = new ConfigAdminStore(admin);
+        settings = new EffectiveSettings(store);
     }
 
     @Activate
@@ -45,7 +47,9 @@ public final class SettingsComponent implements SettingsCheck {
                     pid,
                     properties == null
                             ? null
-                            : FormerKarafDefault.keep(ContainerKeys.without(properties), context::getProperty));
+                            : FormerKarafDefault.keep(
+                                    store.withPlaceholders(pid, ContainerKeys.without(properties)),
+                                    context::getProperty));
         }
     }
 

@@ -8,15 +8,20 @@ import dev.quoin.itests.support.TestJar;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -127,6 +132,54 @@ final class SettingsTest {
                                     .hasSameSizeAs(described.keySet())
                                     .allMatch(problem -> problem.toString().contains("colour: unknown key")));
         }
+    }
+
+    /** The plugin stands for Karaf's, which replaces a placeholder whenever a configuration is delivered. */
+    @Test
+    void aPasswordThatTheContainerFillsInIsDeliveredButNotStored() throws Exception {
+        try (QuoinFramework framework = QuoinFramework.installed(data, port, "runtime")) {
+            framework.configure("dev.quoin.member", Map.of("Join-Password", "$[secret:root]"));
+            BundleContext context = framework.context();
+            Bundle admin =
+                    context.getAllServiceReferences("org.osgi.service.cm.ConfigurationAdmin", null)[0].getBundle();
+            register(admin, "ConfigurationPlugin", Map.of(), arguments -> {
+                @SuppressWarnings("unchecked") // The type of modifyConfiguration's parameter.
+                Dictionary<String, Object> properties = (Dictionary<String, Object>) arguments[1];
+                if ("$[secret:root]".equals(properties.get("join-password"))) {
+                    properties.put("join-password", "plain-as-day");
+                }
+            });
+            CompletableFuture<Object> delivered = new CompletableFuture<>();
+            register(admin, "ManagedService", Map.of("service.pid", "dev.quoin.member.effective"), arguments -> {
+                if (arguments[0] instanceof Dictionary<?, ?> properties) {
+                    delivered.complete(properties.get("join-password"));
+                }
+            });
+            framework.start("settings");
+
+            assertThat(delivered).succeedsWithin(Client.PATIENCE).isEqualTo("plain-as-day");
+            Object service = admin.getBundleContext()
+                    .getService(admin.getBundleContext().getServiceReference("org.osgi.service.cm.ConfigurationAdmin"));
+            Method list = admin.loadClass("org.osgi.service.cm.ConfigurationAdmin")
+                    .getMethod("listConfigurations", String.class);
+            assertThat(list.invoke(service, "(join-password=plain-as-day)")).isNull();
+            assertThat((Object[]) list.invoke(service, "(join-password=*)")).hasSize(2);
+        }
+    }
+
+    /** Registers a service of Config Admin's package that has one method. */
+    private static void register(Bundle admin, String name, Map<String, String> properties, Consumer<Object[]> call)
+            throws ClassNotFoundException {
+        Class<?> type = admin.loadClass("org.osgi.service.cm." + name);
+        Object service =
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getDeclaringClass().equals(Object.class)) {
+                        return method.invoke(call, arguments);
+                    }
+                    call.accept(arguments);
+                    return null;
+                });
+        admin.getBundleContext().registerService(type.getName(), service, FrameworkUtil.asDictionary(properties));
     }
 
     /** By PID, the keys and defaults of all Metatype descriptions. */
