@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which watchers of one client's stream may still get events. Every batch asks {@link #allows}, which compares two numbers
- * unless users or roles have changed. After a change the watchers are checked once: by the next batch, or by {@link Withdrawals}
- * if they are quiet.
+ * unless users or roles have changed. After a change the stream is checked once: by the next batch, or by {@link Withdrawals}
+ * if it is quiet. Its watchers are checked only if the rights of its own user have changed.
  *
  * <p>The store offers batches with its lock held, so this object's lock is never held while the store is called.
  */
@@ -53,6 +53,7 @@ public final class WatchPermits implements AutoCloseable {
 
     private @Nullable MemberException creatingRefusal;
     private long checkedAt = NEVER;
+    private long checkedRights = NEVER;
     private boolean ended;
 
     /** @param ownKey a key that the client must also be able to write, or an empty value */
@@ -123,7 +124,9 @@ public final class WatchPermits implements AutoCloseable {
         if (creating != null || !permitted.isEmpty()) {
             checkLogin();
         }
-        if (!ended) {
+        long rights = permit.rightsVersion();
+        if (!ended && rights != checkedRights) {
+            checkedRights = rights;
             permitted.entrySet().removeIf(watcher -> {
                 MemberException refusal = refusal(watcher.getValue());
                 if (refusal != null) {

@@ -21,6 +21,7 @@ import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.access.policy.Authorizer;
+import dev.quoin.server.access.policy.Permit;
 import dev.quoin.server.access.policy.Requirement;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.MapStore;
@@ -94,6 +95,47 @@ class WithdrawalTest implements WatchPermits.Listener {
         });
         assertThat(permits.allows(3)).isFalse();
         assertThat(told).containsExactly("3: etcdserver: permission denied");
+    }
+
+    @Test
+    void onlyAChangeOfTheUsersOwnRightsMakesItsWatchersBeChecked() {
+        Permit permit = authorizer.permit(logIn("ann"));
+        long version = permit.rightsVersion();
+        for (String unrelated : List.of(
+                "auth_user_add { name: 'bob' hashedPassword: 'AAAA' }",
+                "auth_role_add { name: 'other' }",
+                "auth_role_grant_permission { name: 'other' perm { key: 'c' } }",
+                "auth_user_grant_role { user: 'bob' role: 'app' }",
+                "auth_user_delete { name: 'bob' }")) {
+            apply(unrelated);
+            assertThat(permit.rightsVersion()).as(unrelated).isEqualTo(version);
+        }
+        for (String own : List.of(
+                "auth_role_grant_permission { name: 'app' perm { permType: WRITE key: 'a' } }",
+                "auth_user_grant_role { user: 'ann' role: 'other' }",
+                "auth_role_delete { role: 'other' }",
+                "auth_user_revoke_role { name: 'ann' role: 'app' }",
+                "auth_disable {}")) {
+            apply(own);
+            assertThat(permit.rightsVersion()).as(own).isGreaterThan(version);
+            version = permit.rightsVersion();
+        }
+    }
+
+    @Test
+    void aWatcherEndsWithAPermissionThatCameAndWentBetweenTwoChecks() throws Exception {
+        // The auth store has the new state a moment before the change is reported.
+        InternalRaftRequest grant = TextFormat.parse(
+                "auth_role_grant_permission { name: 'app' perm { key: 'c' } }", InternalRaftRequest.class);
+        StoreTxn txn = store.begin();
+        auth.apply(txn, grant, 9, authorizer.rules());
+        txn.end();
+        watch(3, "c", () -> {});
+        assertThat(permits.allows(3)).isTrue();
+
+        apply("auth_role_revoke_permission { role: 'app' key: 'c' }");
+        assertThat(permits.allows(3)).isFalse();
+        assertThat(permits.allows(1)).isTrue();
     }
 
     @Test

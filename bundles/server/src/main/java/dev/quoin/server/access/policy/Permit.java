@@ -5,6 +5,9 @@ import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.authpb.Permission;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,24 @@ public final class Permit {
     private @Nullable Identity login;
 
     private boolean byPassword;
+
+    /** The state of the last decision, the caller's rights in it, and how often they have differed from those of the one before. */
+    private @Nullable AuthState seen;
+
+    private @Nullable Rights rights;
+    private long rightsVersion;
+
+    /** All that a decision about keys depends on. Unchanged lists are the same objects, so they are compared at once. */
+    private record Rights(
+            boolean enabled, String user, @Nullable List<String> roles, List<List<Permission>> permissions) {
+        static Rights of(AuthState state, String user) {
+            List<String> roles = state.rolesOf(user);
+            List<List<Permission>> permissions = Objects.requireNonNullElse(roles, List.<String>of()).stream()
+                    .map(role -> Objects.requireNonNullElse(state.permissionsOf(role), List.<Permission>of()))
+                    .toList();
+            return new Rights(state.enabled(), user, roles, permissions);
+        }
+    }
 
     Permit(Authorizer authorizer, Caller caller) {
         this.authorizer = authorizer;
@@ -61,9 +82,28 @@ public final class Permit {
         return ended ? loginExpired() : null;
     }
 
+    /** While this number stays the same, every {@link #refusal} of a range of keys since it was returned still holds. */
+    public long rightsVersion() {
+        currentState();
+        return rightsVersion;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a state is immutable
+    private AuthState currentState() {
+        AuthState state = authorizer.store().state();
+        if (state != seen) {
+            Identity known = login != null || !state.enabled() ? login : identify(state);
+            Rights now = Rights.of(state, known == null ? "" : known.user());
+            rightsVersion += now.equals(rights) ? 0 : 1;
+            rights = now;
+            seen = state;
+        }
+        return state;
+    }
+
     /** Why the caller may not go on with something, or null. */
     public @Nullable MemberException refusal(Requirement requirement) {
-        AuthState state = authorizer.store().state();
+        AuthState state = currentState();
         if (!state.enabled()) {
             return null;
         }
