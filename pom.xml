@@ -178,6 +178,7 @@
     <jackson.version>2.23.1</jackson.version>
     <asm.version>9.11.1</asm.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

@@ -19,9 +19,8 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import org.pcollections.PMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +35,8 @@ final class AccountChange {
     private final StoreTxn txn;
     private final Passwords passwords;
     private final boolean from35;
-    private final Map<String, User> users;
-    private final Map<String, Role> roles;
+    private PMap<String, User> users;
+    private PMap<String, Role> roles;
     private long heapBytes;
 
     AccountChange(Accounts before, StoreTxn txn, Passwords passwords, CompatibilityLevel rules) {
@@ -45,8 +44,8 @@ final class AccountChange {
         this.txn = txn;
         this.passwords = passwords;
         this.from35 = rules.atLeast(CompatibilityLevel.V3_5);
-        this.users = new HashMap<>(before.userRecords());
-        this.roles = new HashMap<>(before.roleRecords());
+        this.users = before.userRecords();
+        this.roles = before.roleRecords();
         this.heapBytes = before.heapBytes();
     }
 
@@ -119,7 +118,8 @@ final class AccountChange {
     private Accounts deleteUser(String name) throws MemberException {
         keepRoot(name.equals(AuthState.ROOT));
         AuthBuckets.delete(txn, user(name));
-        heapBytes -= AccountSizes.of(users.remove(name));
+        heapBytes -= AccountSizes.of(users.get(name));
+        users = users.minus(name);
         LOG.atInfo().addKeyValue("user-name", name).log("deleted a user");
         return nextRevision();
     }
@@ -192,7 +192,8 @@ final class AccountChange {
     private Accounts deleteRole(String name) throws MemberException {
         keepRoot(name.equals(AuthState.ROOT));
         AuthBuckets.delete(txn, role(name));
-        heapBytes -= AccountSizes.of(roles.remove(name));
+        heapBytes -= AccountSizes.of(roles.get(name));
+        roles = roles.minus(name);
         before.userRecords().forEach((userName, user) -> {
             if (user.getRolesList().contains(name)) {
                 put(userName, without(user, name));
@@ -270,13 +271,15 @@ final class AccountChange {
 
     private void put(String name, User.Builder builder) {
         User user = builder.build();
-        heapBytes += AccountSizes.of(user) - AccountSizes.of(users.put(name, user));
+        heapBytes += AccountSizes.of(user) - AccountSizes.of(users.get(name));
+        users = users.plus(name, user);
         AuthBuckets.put(txn, user);
     }
 
     private void put(String name, Role.Builder builder) {
         Role role = builder.build();
-        heapBytes += AccountSizes.of(role) - AccountSizes.of(roles.put(name, role));
+        heapBytes += AccountSizes.of(role) - AccountSizes.of(roles.get(name));
+        roles = roles.plus(name, role);
         AuthBuckets.put(txn, role);
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
 
 /** An immutable set of users and roles. A role's permissions are merged when they are first needed. */
 final class Accounts implements AuthState {
@@ -25,14 +26,13 @@ final class Accounts implements AuthState {
 
     private final boolean enabled;
     private final long revision;
-    private final Map<String, User> users;
-    private final Map<String, Role> roles;
+    private final PMap<String, User> users;
+    private final PMap<String, Role> roles;
     private final long heapBytes;
     private final Map<String, KeyPermissions> merged = new ConcurrentHashMap<>();
     private final UserPermissions ofUsers = new UserPermissions(USER_CACHE_BYTES, this::permissions);
 
-    /** The maps must not be changed afterwards. */
-    Accounts(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles, long heapBytes) {
+    Accounts(boolean enabled, long revision, PMap<String, User> users, PMap<String, Role> roles, long heapBytes) {
         this.enabled = enabled;
         this.revision = revision;
         this.users = users;
@@ -40,11 +40,11 @@ final class Accounts implements AuthState {
         this.heapBytes = heapBytes;
     }
 
-    Map<String, User> userRecords() {
+    PMap<String, User> userRecords() {
         return users;
     }
 
-    Map<String, Role> roleRecords() {
+    PMap<String, Role> roleRecords() {
         return roles;
     }
 

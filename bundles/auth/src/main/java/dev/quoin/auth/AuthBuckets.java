@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.pcollections.TreePMap;
 
 /** Reads and writes the auth buckets in etcd's format. */
 final class AuthBuckets {
@@ -40,8 +41,8 @@ final class AuthBuckets {
             return new Accounts(
                     Arrays.equals(pinned.get(Bucket.AUTH, ENABLED), new byte[] {1}),
                     revision == null ? 1 : Math.max(1, ByteBuffer.wrap(revision).getLong()),
-                    users,
-                    roles,
+                    TreePMap.from(users),
+                    TreePMap.from(roles),
                     users.values().stream().mapToLong(AccountSizes::of).sum()
                             + roles.values().stream()
                                     .mapToLong(AccountSizes::of)

@@ -9,10 +9,10 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.security.SecureRandom;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pcollections.TreePMap;
 
 /** Which entries are refused, and which raise the auth revision: all members of a mixed cluster must agree on both. */
 class AccountChangeTest {
@@ -21,7 +21,7 @@ class AccountChangeTest {
     private static final String ENABLE = "auth_enable {}";
 
     private final Passwords passwords = new Passwords(4, SecureRandom::new);
-    private Accounts accounts = new Accounts(false, 1, Map.of(), Map.of(), 0);
+    private Accounts accounts = new Accounts(false, 1, TreePMap.empty(), TreePMap.empty(), 0);
     private CompatibilityLevel rules = CompatibilityLevel.V3_5;
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class AccountsTest {
     private static final int KEYS = 12;
@@ -28,7 +29,7 @@ class AccountsTest {
     @Property(tries = 50)
     void theSizeFollowsEveryChange(@ForAll long seed) {
         Random random = new Random(seed);
-        Accounts accounts = new Accounts(false, 1, Map.of(), Map.of(), 0);
+        Accounts accounts = new Accounts(false, 1, TreePMap.empty(), TreePMap.empty(), 0);
         for (int i = 0; i < 200; i++) {
             accounts = change(accounts, random);
             assertThat(accounts.heapBytes()).isEqualTo(size(accounts.userRecords(), accounts.roleRecords()));
@@ -51,7 +52,7 @@ class AccountsTest {
         }
         User user =
                 User.newBuilder().addAllRoles(List.of("a", "b", "c", "root")).build();
-        Accounts accounts = new Accounts(true, 1, Map.of("u", user), roles, 0);
+        Accounts accounts = new Accounts(true, 1, TreePMap.singleton("u", user), TreePMap.from(roles), 0);
         for (int from = 1; from <= KEYS; from++) {
             assertThat(accounts.mayRead("u", key(from), ByteString.EMPTY))
                     .isEqualTo(covers(all, Permission.Type.READ, key(from)));
@@ -83,7 +84,7 @@ class AccountsTest {
         for (int i = 0; i < 20; i++) {
             users.put("u" + i, User.newBuilder().addRoles("r").build());
         }
-        Accounts accounts = new Accounts(true, 1, users, roles, size(users, roles));
+        Accounts accounts = new Accounts(true, 1, TreePMap.from(users), TreePMap.from(roles), size(users, roles));
         for (String user : users.keySet()) {
             assertThat(accounts.mayRead(user, ByteString.copyFromUtf8("key7"), ByteString.EMPTY))
                     .isTrue();
