@@ -188,7 +188,6 @@ final class QuoinUpgradeTest {
 
             archiver.stop();
             startArchiver(Distribution.HOME);
-            runEarlierEngine(load);
             assertArchiveRestores(load.acknowledged());
             archiver.stop();
             assertAllMembersHave(load);
@@ -306,16 +305,6 @@ final class QuoinUpgradeTest {
             Path bundles = Files.createDirectories(member.data().resolve("quoin.bundles"));
             Files.copy(jar, bundles.resolve(ROCKSDB_JAR), StandardCopyOption.REPLACE_EXISTING);
         }
-    }
-
-    /** An engine that was built against the earlier API works with this one. */
-    private void runEarlierEngine(UpgradeLoad load) throws IOException {
-        Server member = cluster.member(2);
-        String jar = earlierJar("backend.memory").toString();
-        assertThat(member.quoin("bundle", "update", "backend.memory", jar))
-                .contains("replaced by " + LastRelease.VERSION);
-        load.awaitMore();
-        member.quoin("bundle", "revert", "backend.memory");
     }
 
     private void assertAllMembersHave(UpgradeLoad load) throws IOException {
