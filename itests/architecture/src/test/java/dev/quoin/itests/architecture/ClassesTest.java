@@ -97,7 +97,10 @@ final class ClassesTest {
     @MethodSource("bundles")
     void classesLiveBelowTheRootPackage(BuiltBundle bundle) {
         String root = bundle.rootPackage();
+        // This tool is no provider. It encrypts its temporary files, also in a distribution without that bundle.
+        String alsoEmbedded = bundle.name().equals("archiver") ? "dev.quoin.encryption" : root;
         assertThat(classesOf(bundle).stream().map(JavaClass::getPackageName))
+                .filteredOn(name -> !name.equals(alsoEmbedded))
                 .allMatch(name -> name.equals(root) || name.startsWith(root + ".") || EMBEDDED.contains(name));
     }
 
