@@ -22,7 +22,7 @@ jobs:
       options: --init --privileged
     timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       # The upgrade test builds the last release from the history.
       - uses: actions/checkout@v4
         with:
@@ -42,6 +42,10 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
+      # It installs kube-apiserver and kubectl.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
 
   kits:
@@ -130,7 +134,7 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version-file: .python-version
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.27"
           cache: false
