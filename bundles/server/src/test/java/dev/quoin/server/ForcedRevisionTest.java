@@ -139,7 +139,8 @@ final class ForcedRevisionTest {
             } catch (IOException e) {
                 assertThat(e).hasStackTraceContaining("injected fault");
             }
-            Crash crash = Crash.values()[operation % Crash.values().length];
+            List<Crash> crashes = List.of(Crash.values());
+            Crash crash = crashes.get(operation % crashes.size());
             CrashableDisk after = disk.crashed(crash, new Random(operation));
             boolean force = operation % 2 == 0;
             long revision;

@@ -75,7 +75,7 @@ final class RequestedCutTest {
         SegmentedLogs plain = new SegmentedLogs(unreserved, new SystemClock(), Runnable::run, 4096);
         try (WriteAheadLog log = plain.create(directory, new byte[] {7})) {
             Files.writeString(directory.resolve("1.tmp"), "in the format of an earlier provider");
-            plain.cutAtNextSync(directory);
+            var unused = plain.cutAtNextSync(directory);
             log.sync();
             assertThat(disk.list(directory)).allMatch(name -> name.endsWith(".wal"));
         }
