@@ -32,7 +32,7 @@ final class CrdCheck {
     private static final String SCHEMA_PREFIX = "com.coreos.database.etcd." + EtcdCluster.VERSION + ".";
     private static final List<Class<? extends HasMetadata>> TYPES =
             List.of(EtcdCluster.class, EtcdBackup.class, EtcdRestore.class);
-    private static final String ADVICE =
+    static final String ADVICE =
             "run kubectl apply -f kubernetes/crds/ in the unpacked tarball of the operator's release";
     private static final int FIELDS_NAMED_MAX = 8;
 

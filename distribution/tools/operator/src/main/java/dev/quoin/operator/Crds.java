@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.fabric8.kubernetes.client.utils.URLUtils;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,6 +31,16 @@ final class Crds {
             definition.waitUntilCondition(Crds::established, ESTABLISH_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Throws if the API server does not know the type. It lists resources, because the role need have no right to CRDs. */
+    static void require(KubernetesClient kubernetes, Class<? extends HasMetadata> type, String namespace) {
+        String path = URLUtils.pathJoin(
+                "/apis", HasMetadata.getApiVersion(type), "namespaces", namespace, HasMetadata.getPlural(type));
+        if (kubernetes.raw(path + "?limit=1") == null) {
+            throw new IllegalStateException(
+                    "the CRD " + HasMetadata.getFullResourceName(type) + " is not installed; " + CrdCheck.ADVICE);
         }
     }
 

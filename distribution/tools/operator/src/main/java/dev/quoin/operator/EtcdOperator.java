@@ -101,6 +101,8 @@ final class EtcdOperator {
     private <R extends HasMetadata> void register(Operator operator, Class<R> type, Reconciler<R> reconciler) {
         if (flags.createCrd()) {
             Crds.install(kubernetes, type);
+        } else {
+            Crds.require(kubernetes, type, scope.namespace());
         }
         operator.register(reconciler, settings -> {
             if (scope.clusterWide()) {

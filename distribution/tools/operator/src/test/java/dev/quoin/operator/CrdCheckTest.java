@@ -2,6 +2,7 @@ package dev.quoin.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -37,9 +38,9 @@ final class CrdCheckTest {
     private final LoopbackServer server = new LoopbackServer() {
         @Override
         protected void handle(Request request) throws IOException {
-            if (request.path.endsWith("/namespaces/team/etcdbackups")
-                    && request.header("Accept").contains("as=Table")) {
-                request.reply(code, backupTable.toString());
+            if (request.path.equals("/apis/etcd.database.coreos.com/v1beta2/namespaces/team/etcdbackups")) {
+                boolean table = String.valueOf(request.header("Accept")).contains("as=Table");
+                request.reply(code, table ? backupTable.toString() : "{\"items\":[]}");
             } else {
                 request.reply(request.path.equals(CrdCheck.DOCUMENT) ? code : 404, document.toString());
             }
@@ -66,6 +67,13 @@ final class CrdCheckTest {
         backupTable.set(
                 "columnDefinitions",
                 new YAMLMapper().readTree(Crds.open(EtcdBackup.class)).at("/spec/versions/0/additionalPrinterColumns"));
+    }
+
+    @Test
+    void aMissingCrdIsNamedWithItsRemedy() {
+        assertThatThrownBy(() -> Crds.require(client, EtcdCluster.class, "team"))
+                .hasMessageContainingAll("etcdclusters.etcd.database.coreos.com is not installed", "kubectl apply");
+        Crds.require(client, EtcdBackup.class, "team");
     }
 
     @Test

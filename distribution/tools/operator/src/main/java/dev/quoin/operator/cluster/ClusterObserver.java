@@ -7,6 +7,7 @@ import dev.quoin.operator.model.Defaults;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.model.MemberImage;
+import dev.quoin.operator.plan.Findings.V2Data;
 import dev.quoin.operator.plan.MemberChecks.Content;
 import dev.quoin.operator.runtime.SecretData;
 import dev.quoin.operator.runtime.TlsKeys;
@@ -72,11 +73,12 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
             EtcdAdmin etcd, ClusterSpec spec, Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claims) {
         boolean rollout = pods.values().stream().anyMatch(new MemberPods(cluster, spec)::outdated);
         EtcdAdmin.Survey survey = etcd.survey(rollout);
-        return new Observation(cluster, spec, pods, claims, survey, rollout && losesV2Data(etcd, spec, pods, survey));
+        return new Observation(
+                cluster, spec, pods, claims, survey, rollout ? v2Data(etcd, spec, pods, survey) : V2Data.SAFE);
     }
 
     /** New members may join at level 3.6 in spite of v2 keys: all of them if the keys are hidden, and older ones in any case. */
-    private boolean losesV2Data(EtcdAdmin etcd, ClusterSpec spec, Map<String, Pod> pods, EtcdAdmin.Survey survey) {
+    private V2Data v2Data(EtcdAdmin etcd, ClusterSpec spec, Map<String, Pod> pods, EtcdAdmin.Survey survey) {
         // An image or a variable may set a level that the spec does not name, so the new members' versions count too.
         MemberPods template = new MemberPods(cluster, spec);
         boolean endsV2 = lacksV2(spec.members().level())
@@ -85,22 +87,28 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
                         .flatMap(pod -> Optional.ofNullable(survey.reports().get(pod.getKey())).stream())
                         .anyMatch(report -> lacksV2(report.version()));
         if (!endsV2 || spec.variable("ETCD_V2_DEPRECATION").startsWith("write-only-")) {
-            return false;
+            return V2Data.SAFE;
         }
         boolean counted = survey.checks().values().stream().anyMatch(checks -> checks.has(Content.V2_KEYS));
+        boolean answered = false;
+        boolean failed = false;
         for (var report : survey.reports().entrySet()) {
+            if (!report.getValue().linearizable() || lacksV2(report.getValue().version())) {
+                continue;
+            }
             try {
-                if (report.getValue().linearizable()
-                        && !lacksV2(report.getValue().version())
-                        && (counted || etcd.hasV2Keys(report.getKey()))) {
-                    return true;
+                if (counted || etcd.hasV2Keys(report.getKey())) {
+                    return V2Data.AT_RISK;
                 }
+                answered = true;
             } catch (IOException e) {
-                // Its client port may serve only gRPC. Every pass of the rollout asks again.
                 LOG.debug("cannot list the v2 keys of {}", report.getKey(), e);
+                failed = true;
             }
         }
-        return false;
+        // With this variable the client port serves only gRPC, and will never answer.
+        boolean asksInVain = spec.pod().hasVariable("ETCD_LISTEN_CLIENT_HTTP_URLS");
+        return failed && !answered && !asksInVain ? V2Data.UNKNOWN : V2Data.SAFE;
     }
 
     private static boolean lacksV2(String version) {
@@ -124,7 +132,7 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
                 try {
                     ClusterSpec spec = connectionSpec(tls, login);
                     try (EtcdAdmin etcd = connect(spec, pods)) {
-                        return new Observation(cluster, spec, pods, claims, etcd.survey(false), false);
+                        return new Observation(cluster, spec, pods, claims, etcd.survey(false), V2Data.SAFE);
                     }
                 } catch (InvalidSpecException | IOException | KubernetesClientException e) {
                     LOG.debug("cannot connect to the members", e);
@@ -132,7 +140,7 @@ record ClusterObserver(EtcdCluster cluster, ClusterObjects objects, EtcdAdmin.Co
             }
         }
         ClusterSpec plain = connectionSpec(ClusterSpec.Tls.NONE, "");
-        return new Observation(cluster, plain, pods, claims, new EtcdAdmin.Survey(), false);
+        return new Observation(cluster, plain, pods, claims, new EtcdAdmin.Survey(), V2Data.SAFE);
     }
 
     /** A spec of which only the Secrets mean anything. */

@@ -32,7 +32,7 @@ record Observation(
         Map<String, Pod> pods,
         Map<String, PersistentVolumeClaim> claims,
         EtcdAdmin.Survey survey,
-        boolean losesV2Data) {
+        Findings.V2Data v2Data) {
 
     private static final Pattern FIRST_LABEL = Pattern.compile("https?://([a-z0-9-]+)\\..*");
     private static final Pattern REJECTION = Pattern.compile("([0-9a-f]{1,16}) (\\d{1,18}) (.*)");
@@ -65,7 +65,7 @@ record Observation(
                         survey.checks(),
                         alarms(),
                         rejection(),
-                        losesV2Data,
+                        v2Data,
                         spec.variable("ETCD_DEPLOY_OPTIONAL").matches("(?i)true|t|1")));
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.plan.ClusterState;
+import dev.quoin.operator.plan.Findings.V2Data;
 import dev.quoin.operator.plan.Readiness;
 import dev.quoin.operator.plan.Step;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -41,7 +42,8 @@ record RolloutFallback(Observation seen, ClusterState state) {
     Optional<Observation> insteadOf(Step step) {
         return completedSpec()
                 .filter(spec -> witnesses(step).anyMatch(member -> builtFrom(spec, member)))
-                .map(spec -> new Observation(seen.cluster(), spec, seen.pods(), seen.claims(), seen.survey(), false));
+                .map(spec ->
+                        new Observation(seen.cluster(), spec, seen.pods(), seen.claims(), seen.survey(), V2Data.SAFE));
     }
 
     /** The pods or claims of which one must match the completed spec. There are none if nothing needs a repair. */

@@ -99,6 +99,13 @@ final class StepRunner {
                 ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid(), Labels.FOUNDING, "true"));
         objects.create(template.seed(name, UUID.randomUUID().toString(), onClaim));
         added(name);
+        if (!onClaim) {
+            events.warning(
+                    cluster,
+                    "No Volume Claim",
+                    "The data is in an emptyDir, and is lost with the pods; to keep it, set"
+                            + " spec.pod.persistentVolumeClaimSpec");
+        }
     }
 
     private void add(boolean learner) throws IOException, InvalidSpecException {

@@ -189,7 +189,7 @@ public record ClusterState(
     public ClusterState withPodsOf(ClusterState other) {
         Findings.Rejection rejection =
                 new Findings.Rejection(findings.rejection().memberId(), "");
-        Findings kept = new Findings(findings.checks(), findings.alarms(), rejection, false, true);
+        Findings kept = new Findings(findings.checks(), findings.alarms(), rejection, Findings.V2Data.SAFE, true);
         return new ClusterState(
                 size, bootstrapped, quorum, members, other.pods, other.claims, features, timedOut, kept);
     }

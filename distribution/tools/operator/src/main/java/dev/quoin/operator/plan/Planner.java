@@ -190,8 +190,11 @@ public final class Planner {
 
     /** What keeps a rollout from replacing another member. */
     private Optional<Step> obstacle() {
-        if (state.upgrading() && state.findings().losesV2Data()) {
+        if (state.upgrading() && state.findings().v2Data() == Findings.V2Data.AT_RISK) {
             return Optional.of(new Step.Stop(RolloutGuard.V2_DATA));
+        }
+        if (state.upgrading() && state.findings().v2Data() == Findings.V2Data.UNKNOWN) {
+            return Optional.of(new Step.Wait(RolloutGuard.V2_UNKNOWN));
         }
         return guard.againstVoters().map(objection -> {
             Member member = objection.member();

@@ -19,6 +19,9 @@ final class RolloutGuard {
             "the cluster has v2 keys or users, which are not served from level 3.6 on; move them to v3 and"
                     + " delete them (listings hide names that begin with _), or give them up with"
                     + " ETCD_V2_DEPRECATION=write-only-skip-check in spec.pod.etcdEnv";
+    static final String V2_UNKNOWN =
+            "waiting for a member to answer GET /v2/keys/, because v2 keys are not served from level 3.6 on; if the"
+                    + " cluster has none that you need, set ETCD_V2_DEPRECATION=write-only-skip-check in spec.pod.etcdEnv";
     private static final String NO_DEPLOYMENT =
             "does not run the cluster's deployment, so its filters would end; use an image"
                     + " with deployments and keep the signer's key in spec.deployments, or give the deployment up with"
@@ -80,8 +83,11 @@ final class RolloutGuard {
                 && outdated.stream().anyMatch(old -> !state.is(old, Flag.OUT_OF_MEMORY))) {
             return object(member, Response.STOP, "has run out of memory; raise spec.pod.resources.limits.memory");
         }
-        if (findings.losesV2Data()) {
+        if (findings.v2Data() == Findings.V2Data.AT_RISK) {
             return Optional.of(new Objection(member, Response.STOP, V2_DATA));
+        }
+        if (findings.v2Data() == Findings.V2Data.UNKNOWN) {
+            return Optional.of(new Objection(member, Response.WAIT, V2_UNKNOWN));
         }
         Response unready = state.is(member, Flag.OVERDUE) ? Response.STOP : Response.WAIT;
         if (!findings.checks().containsKey(member.name())) {

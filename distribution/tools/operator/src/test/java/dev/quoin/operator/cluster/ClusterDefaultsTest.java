@@ -60,6 +60,9 @@ final class ClusterDefaultsTest extends ClusterFixture {
         assertThat(json(member))
                 .contains("host.example/etcd:v3.3.18", defaultClass ? "claimName" : "emptyDir")
                 .doesNotContain(PEER_FLAG, "\"pull\"");
+        assertThat(cluster.events())
+                .filteredOn(event -> event.startsWith("No Volume Claim"))
+                .hasSize(defaultClass ? 0 : 1);
 
         hasDefaultClass = !defaultClass;
         assertThat(running("size: 1, version: v3.3.18, repository: host.example/etcd"))

@@ -24,6 +24,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     Consumer<String> atRemoval = name -> {};
     boolean refusesRemoval;
     boolean v2Keys;
+    boolean v2ListingFails;
     String version = "3.5.33";
     long clusterId = 0xa;
     Login login;
@@ -131,7 +132,10 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     }
 
     @Override
-    public boolean hasV2Keys(String member) {
+    public boolean hasV2Keys(String member) throws IOException {
+        if (v2ListingFails) {
+            throw new IOException("HTTP status 500");
+        }
         return v2Keys;
     }
 

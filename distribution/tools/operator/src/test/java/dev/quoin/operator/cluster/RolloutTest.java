@@ -122,6 +122,26 @@ final class RolloutTest extends ClusterFixture {
     }
 
     @Test
+    void aRiseToLevel36WaitsUntilAMemberListsItsV2Keys() {
+        cluster.etcd.v2ListingFails = true;
+        String raised = OLD + ", compatibilityLevel: '3.6'";
+        cluster.apply(raised);
+        cluster.settle();
+        assertThat(verbs()).isEmpty();
+        assertThat(cluster.status().reason()).contains("/v2/keys/", "ETCD_V2_DEPRECATION");
+
+        cluster.etcd.v2ListingFails = false;
+        assertThat(running(raised)).doesNotContainAnyElementsOf(old);
+    }
+
+    @Test
+    void aClientPortThatServesOnlyGrpcDoesNotHoldUpARiseToLevel36() {
+        cluster.etcd.v2ListingFails = true;
+        String apart = ", pod: {etcdEnv: [{name: ETCD_LISTEN_CLIENT_HTTP_URLS, value: 'http://0.0.0.0:2382'}]}";
+        assertThat(running(OLD + ", compatibilityLevel: '3.6'" + apart)).doesNotContainAnyElementsOf(old);
+    }
+
+    @Test
     void aRolloutIsNoLongerStoppedOnceItsCauseHasEnded() {
         cluster.etcd.v2Keys = true;
         cluster.apply(OLD + ", compatibilityLevel: '3.6'");

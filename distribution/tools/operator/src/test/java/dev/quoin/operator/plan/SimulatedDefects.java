@@ -54,7 +54,7 @@ final class SimulatedDefects {
                         .map(name -> new Findings.Alarm(name.hashCode(), "NOSPACE"))
                         .toList(),
                 new Findings.Rejection(rejection.memberId(), rejectedSpec == cluster.spec ? rejection.reason() : ""),
-                false,
+                Findings.V2Data.SAFE,
                 false);
     }
 
