@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The flags of what looks after the data. */
 class IntegrityFlagsTest {
@@ -47,9 +48,22 @@ class IntegrityFlagsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "AllAlpha=true,LeaseCheckpointPersist=true",
+                "LeaseCheckpoint=false,LeaseCheckpointPersist=true,LeaseCheckpoint=true"
+            })
+    void leaseCheckpointsCountHoweverTheirGateIsTurnedOn(String gates) throws IOException {
+        Launched launched =
+                Launched.with(directory, "--data-dir=x", "--compatibility-level=3.6", "--feature-gates=" + gates);
+        assertThat(launched.plan()).as(launched.err() + launched.log()).isPresent();
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = ';',
             value = {
+                "3.6; --feature-gates=AllAlpha=true,LeaseCheckpoint=false,LeaseCheckpointPersist=true; requires enabling",
                 "3.5; --experimental-enable-lease-checkpoint-persist; requires experimental-enable-lease-checkpoint",
                 "3.6; --feature-gates=LeaseCheckpointPersist=true; requires enabling feature gate LeaseCheckpoint",
                 "3.6; --feature-gates=Unheard=true; unrecognized feature gate: Unheard",

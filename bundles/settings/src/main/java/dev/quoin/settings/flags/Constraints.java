@@ -121,8 +121,10 @@ public final class Constraints {
     }
 
     public void leaseCheckpoints() throws FlagValueException {
-        boolean gatePersists = FeatureGateNames.isOn(settings.text("feature-gates"), "LeaseCheckpointPersist");
-        boolean gateCheckpoints = FeatureGateNames.isOn(settings.text("feature-gates"), "LeaseCheckpoint");
+        String gates = settings.text("feature-gates");
+        boolean gatePersists = FeatureGateNames.isOn(gates, "LeaseCheckpointPersist", false);
+        boolean allAlpha = FeatureGateNames.isOn(gates, "AllAlpha", false);
+        boolean gateCheckpoints = FeatureGateNames.isOn(gates, "LeaseCheckpoint", allAlpha);
         boolean checkpoints = gateCheckpoints || settings.isOn("experimental-enable-lease-checkpoint");
         if (gatePersists && !checkpoints) {
             throw new FlagValueException(

@@ -24,15 +24,16 @@ public final class FeatureGateNames {
 
     private FeatureGateNames() {}
 
-    /** Whether a checked text switches a gate on. */
-    public static boolean isOn(String text, String name) {
+    /** Whether a checked text switches a gate on. As in etcd, the gate's last value counts. */
+    public static boolean isOn(String text, String name, boolean unlessNamed) {
+        boolean on = unlessNamed;
         for (String gate : text.split(",", -1)) {
             String[] parts = gate.split("=", 2);
             if (parts.length == 2 && parts[0].strip().equals(name)) {
-                return !Set.of("0", "f", "F", "FALSE", "false", "False").contains(parts[1].strip());
+                on = !Set.of("0", "f", "F", "FALSE", "false", "False").contains(parts[1].strip());
             }
         }
-        return false;
+        return on;
     }
 
     /** The text itself where every gate in it is known and on or off. */
