@@ -73,7 +73,7 @@ final class RestoreCommand extends OfflineCommand {
     @Option(
             names = "--initial-cluster-token",
             description = "The text from which the new cluster's IDs are derived (default: random for a cluster of one"
-                    + " member, and otherwise derived from the snapshot).")
+                    + " member, and otherwise derived from the snapshot and the new revision).")
     private @Nullable String token;
 
     @Option(
@@ -142,9 +142,10 @@ final class RestoreCommand extends OfflineCommand {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(source, file);
             try {
                 BackendSnapshot stored = new EditedDatabase(state.database());
-                cluster = cluster(token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored));
                 latest = Schema.latestRevision(stored);
                 revision = raised(latest, bump, alone);
+                cluster = cluster(
+                        token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored, revision));
                 EditedDatabase database = edit(state, latest, revision);
                 RestoredDirectory.write(database, cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
@@ -164,7 +165,7 @@ final class RestoreCommand extends OfflineCommand {
                             "If the cluster was restored or forced since this snapshot was saved, clients have seen higher"
                                     + " revisions. Then restore every member again, all with the same options --bump-revision="
                                     + enough
-                                    + " --mark-compacted.");
+                                    + " --mark-compacted. Each restore prints another number, so give this one to all members.");
         }
         err().println("Restored " + file + " to " + data);
     }

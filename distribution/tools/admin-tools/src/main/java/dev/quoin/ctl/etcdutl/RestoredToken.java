@@ -16,8 +16,11 @@ final class RestoredToken {
         return UUID.randomUUID().toString();
     }
 
-    /** For members that are restored separately. It follows from the snapshot's members and its last write, so all get the same. */
-    static String of(BackendSnapshot snapshot) throws IOException {
+    /**
+     * For members that are restored separately. It follows from the snapshot's members and its last write, so all get the same. A member that is
+     * raised to another revision gets another one, and so cannot serve beside them.
+     */
+    static String of(BackendSnapshot snapshot, long raisedTo) throws IOException {
         CRC32C members = new CRC32C();
         try (BackendSnapshot.Cursor ids = snapshot.scan(Bucket.MEMBERS, new byte[0], null)) {
             while (ids.next()) {
@@ -31,6 +34,6 @@ final class RestoredToken {
                 written.update(ByteBuffer.wrap(records.value()));
             }
         }
-        return "restored-" + members.getValue() + "-" + revision + "-" + written.getValue();
+        return "restored-" + members.getValue() + "-" + revision + "-" + written.getValue() + "-" + raisedTo;
     }
 }

@@ -143,6 +143,8 @@ class BesideEtcdTest {
         assertThat(clusterId("a")).isEqualTo(clusterId("b"));
         revisionAfterRestore("other", "--skip-hash-check" + cluster + directory.resolve("a/member/snap/db"));
         assertThat(clusterId("other")).isNotEqualTo(clusterId("a"));
+        revisionAfterRestore("higher", "--bump-revision=2000000000 --mark-compacted " + second + cluster + snapshot);
+        assertThat(clusterId("higher")).as("with another revision").isNotEqualTo(clusterId("a"));
     }
 
     private long revisionAfterRestore(String name, String arguments) {
