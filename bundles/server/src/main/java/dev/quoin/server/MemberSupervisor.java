@@ -188,7 +188,9 @@ final class MemberSupervisor {
             current = run;
         }
         run.step("waiting for all bundles to start");
-        if (!run.awaitProviders() || !awaitDirectory(run)) {
+        // A force cannot be undone, so a port in use must refuse the start before it.
+        boolean forces = run.startOptions.cluster().forceNewCluster();
+        if (!run.awaitProviders() || (forces && !awaitPorts(run)) || !awaitDirectory(run)) {
             return;
         }
         EtcdServer opened = SafeCaller.<@Nullable EtcdServer, RuntimeException>call(run::open, failure -> {
@@ -204,12 +206,16 @@ final class MemberSupervisor {
             return;
         }
         notifier.opened();
-        run.step("waiting for the ports to open");
-        if (!conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
+        if (!awaitPorts(run) || !run.serve(opened)) {
             stop(opened, NextMember.NONE, run.rollback);
         } else {
             submit(conditions::reportUnstartedEndpoint, UnstartedEndpoint.PATIENCE_MILLIS);
         }
+    }
+
+    private boolean awaitPorts(Run run) {
+        run.step("waiting for the ports to open");
+        return conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING));
     }
 
     private static boolean awaitDirectory(Run run) {

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.MemberDependencies;
@@ -101,13 +102,38 @@ final class MemberSupervisorTest {
         supervisor.close(NextMember.NONE, 30_000);
     }
 
+    @Test
+    void aForceBeginsOnlyWhenThePortsAreOpen() throws Exception {
+        Semaphore asked = new Semaphore(0);
+        AtomicBoolean open = new AtomicBoolean();
+        MemberOptions forced = Flags.options(Map.of("data$_$dir", "nowhere", "force$_$new$_$cluster", true));
+        MemberSupervisor supervisor = run(forced, role -> {
+            if (!role.equals(ServiceRoles.PORTS_OPEN)) {
+                return true;
+            }
+            asked.release();
+            return open.get();
+        });
+        letGo.countDown();
+        supervisor.start(new NoService());
+        assertThat(asked.tryAcquire(3, 30, TimeUnit.SECONDS)).isTrue();
+        assertThat(arrived.availablePermits()).isZero();
+        open.set(true);
+        assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+        supervisor.close(NextMember.NONE, 30_000);
+    }
+
     private MemberSupervisor run() {
         return run(role -> true);
     }
 
     private MemberSupervisor run(Predicate<String> met) {
+        return run(OPTIONS, met);
+    }
+
+    private MemberSupervisor run(MemberOptions options, Predicate<String> met) {
         BundleContext context = proxy(BundleContext.class, method -> List.of());
-        return new MemberSupervisor(OPTIONS, dependencies, new FrameworkNotifier(context), new StartConditions(met));
+        return new MemberSupervisor(options, dependencies, new FrameworkNotifier(context), new StartConditions(met));
     }
 
     /** What a proxy answers to every call. */
