@@ -16,6 +16,9 @@ import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
+import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DigestChannel;
@@ -26,6 +29,8 @@ import dev.quoin.env.fixture.FaultyDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.env.fixture.ForwardingFile;
 import dev.quoin.itests.support.Await;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.membershippb.ClusterVersionSetRequest;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.fixture.FlippedBits;
@@ -54,6 +59,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -203,6 +209,37 @@ final class TakenOverDirectoryTest {
                 .hasMessageContaining("no level above 3.7")
                 .hasMessageNotContaining("--compatibility-level");
         assertThat(disk.list(SNAP)).containsAll(before).noneMatch(name -> name.endsWith(".checkpoint"));
+    }
+
+    /** etcd was killed before its database had the new version. The log of a downgraded cluster only passes through it. */
+    @ParameterizedTest
+    @CsvSource({"3.8.0, true", "3.8.0 3.4.0, false"})
+    void isRefusedBeforeTheTakeoverIfItsLogEndsAtAHigherVersion(String versions, boolean refused) throws Exception {
+        write(newest, DATABASE);
+        try (OpenedDirectory opened = open(new KeptBackend())) {
+            List<Entry> logged = opened.booted().entries();
+            long index = logged.get(logged.size() - 1).index();
+            HardState state = opened.booted().hardState();
+            for (String version : versions.split(" ", -1)) {
+                byte[] data = InternalRaftRequest.newBuilder()
+                        .setClusterVersionSet(
+                                ClusterVersionSetRequest.newBuilder().setVer(version))
+                        .build()
+                        .toByteArray();
+                Entry entry = new Entry(EntryType.NORMAL, state.term(), ++index, data);
+                opened.booted().log().save(new HardState(state.term(), state.vote(), index), List.of(entry));
+            }
+            opened.booted().log().sync();
+        }
+        disk.rename(SNAP.resolve("db.imported"), DATABASE);
+        if (refused) {
+            assertThatThrownBy(() -> open(new KeptBackend()).close())
+                    .isInstanceOf(BootException.class)
+                    .hasMessageContaining("no level above 3.7");
+        } else {
+            open(new KeptBackend()).close();
+        }
+        assertThat(disk.exists(DATABASE)).isEqualTo(refused);
     }
 
     /** The buckets are ahead of the snapshot, and the replay must end at their membership. */

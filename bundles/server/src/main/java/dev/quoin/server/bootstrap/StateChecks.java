@@ -8,6 +8,7 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.server.access.policy.AbsentAuthStore;
+import dev.quoin.server.apply.LoggedVersion;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
@@ -66,6 +67,19 @@ public final class StateChecks implements SnapshotChecks {
         }
         if (dependencies.auth() == null) {
             AbsentAuthStore.refuseEnabled(database);
+        }
+    }
+
+    /** Checks the cluster version that committed entries set, which the database does not have yet. */
+    static void checkUnapplied(List<Entry> entries, MemberOptions options) throws IOException, BootException {
+        Optional<Version> logged = LoggedVersion.of(entries);
+        try {
+            if (logged.isPresent()) {
+                VersionState.checkLogged(
+                        logged.get(), options.requestedRelease().orElse(EtcdRelease.newest()));
+            }
+        } catch (InvalidDowngradeException e) {
+            throw new BootException(String.valueOf(e.getMessage()), e);
         }
     }
 

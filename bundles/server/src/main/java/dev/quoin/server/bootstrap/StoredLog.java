@@ -187,8 +187,14 @@ final class StoredLog {
             throws IOException, BootException {
         long commit = (force ? ForcedCluster.keepingReceived(hardState, entries) : hardState).commit();
         EtcdRelease release = Booted.release(options, Booted.clusterVersion(store, stateFile));
-        new StateChecks(options, release, dependencies)
-                .checkLog(store, tree, ForcedCluster.upTo(commit, entries), migrations);
+        List<Entry> committed = ForcedCluster.upTo(commit, entries);
+        new StateChecks(options, release, dependencies).checkLog(store, tree, committed, migrations);
+        if (directory.hasEtcdDatabase(dependencies.disk())) {
+            // The replay would refuse a higher version only after the takeover, when etcd can no longer start.
+            int applied =
+                    ForcedCluster.upTo(ConsistentIndex.read(store), committed).size();
+            StateChecks.checkUnapplied(committed.subList(applied, committed.size()), options);
+        }
         AuthStores auth = dependencies.auth();
         if (force && auth != null) {
             // A force cannot be undone, so invalid settings must not show only after it.

@@ -65,6 +65,11 @@ public final class VersionState {
         check(release, storedVersion(database).orElse(Version.LOWEST), target(database.get(Bucket.CLUSTER, DOWNGRADE)));
     }
 
+    /** The same for a version that the log sets after the database's last entry. */
+    public static void checkLogged(Version logged, EtcdRelease release) throws InvalidDowngradeException {
+        check(release, logged, null);
+    }
+
     /** The same for a leader's snapshot. During a downgrade to this release, the entry that lowers the version may follow it. */
     public static void checkReceived(StateStore store, EtcdRelease release) throws IOException {
         if (!release.version().cluster().equals(storedTarget(store))) {
