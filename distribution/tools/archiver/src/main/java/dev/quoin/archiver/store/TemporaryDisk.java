@@ -9,6 +9,7 @@ import dev.quoin.api.storage.Stores;
 import dev.quoin.backend.engine.DirectStores;
 import dev.quoin.encryption.EncryptedDisk;
 import dev.quoin.encryption.EncryptedStores;
+import dev.quoin.encryption.KeyFile;
 import dev.quoin.env.LocalDisk;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
@@ -19,6 +20,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -65,8 +67,17 @@ public final class TemporaryDisk {
 
     /** Creates a file that only its owner can read, in place of any that has the name. */
     public static OutputStream newOutputStream(Path path) throws IOException {
+        return newOutputStream(DISK, path);
+    }
+
+    /** Does the same with the current key of a member's key file, for a file that another process reads. */
+    public static OutputStream newOutputStream(Path path, String keyFile) throws IOException {
+        return newOutputStream(new EncryptedDisk(LOCAL, new KeyFile(Map.of("encryption-key-file", keyFile))), path);
+    }
+
+    private static OutputStream newOutputStream(Disk disk, Path path) throws IOException {
         Files.deleteIfExists(path);
-        DiskFile file = DISK.create(path);
+        DiskFile file = disk.create(path);
         return new BufferedOutputStream(Channels.newOutputStream(ForwardingDiskFile.appenderOf(file)), BUFFER_BYTES) {
             @Override
             public void close() throws IOException {

@@ -1,25 +1,28 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.archiver.store.TemporaryDisk;
 import dev.quoin.common.datadir.DataLayout;
-import dev.quoin.operator.storage.Snapshot;
 import dev.quoin.operator.storage.Transfer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.security.DigestInputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,8 +39,11 @@ import javax.net.ssl.TrustManagerFactory;
 public final class RestoreMember {
     public static final String COMMAND = "restore-member";
 
+    /** The one flag that may be missing or empty. */
+    static final String KEY_FILE = "encryption-key-file";
+
     private static final Set<String> FLAGS =
-            Set.of("ticket-dir", "sha256", "data-dir", "name", "peer-url", "cluster-token", "bump-revision");
+            Set.of("ticket-dir", "sha256", "data-dir", "name", "peer-url", "cluster-token", "bump-revision", KEY_FILE);
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int READ_MILLIS_MAX = 60_000;
 
@@ -53,7 +59,7 @@ public final class RestoreMember {
 
     /** Returns the exit code. */
     public static int run(List<String> arguments, Path etcdutl, PrintStream log) {
-        Map<String, String> flags = new HashMap<>();
+        Map<String, String> flags = new HashMap<>(Map.of(KEY_FILE, ""));
         for (String argument : arguments) {
             String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
             flags.put(parts.length == 2 ? parts[0] : "", parts[parts.length - 1]);
@@ -76,12 +82,18 @@ public final class RestoreMember {
 
     private int restore() throws IOException, GeneralSecurityException, InterruptedException {
         Path data = Path.of(flag("data-dir"));
-        Path file = data.resolveSibling("restore.db");
+        // etcdutl decrypts a file only if it lies where a member keeps its snapshots.
+        Path scratch = data.resolveSibling("restore");
+        Path snap = scratch.resolve(DataLayout.MEMBER).resolve(DataLayout.SNAP);
+        Path file = encrypts() ? snap.resolve("restore.db") : data.resolveSibling("restore.db");
         try {
             // etcdutl creates this directory by a rename, as its last step.
             if (Files.isDirectory(data.resolve(DataLayout.MEMBER))) {
                 log.println("The data directory is already restored");
                 return 0;
+            }
+            if (encrypts()) {
+                Files.createDirectories(snap);
             }
             download(file);
             List<String> command = new ArrayList<>(List.of(etcdutl.toString(), "snapshot", "restore", file.toString()));
@@ -92,6 +104,9 @@ public final class RestoreMember {
             command.add("--initial-cluster-token=" + flag("cluster-token"));
             command.add("--bump-revision=" + flag("bump-revision"));
             command.add("--mark-compacted");
+            if (encrypts()) {
+                command.add("--" + KEY_FILE + "=" + flag(KEY_FILE));
+            }
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             try (InputStream output = process.getInputStream()) {
@@ -100,7 +115,16 @@ public final class RestoreMember {
             return process.waitFor();
         } finally {
             Files.deleteIfExists(file);
+            if (encrypts()) {
+                for (Path directory : List.of(snap, scratch.resolve(DataLayout.MEMBER), scratch)) {
+                    Files.deleteIfExists(directory);
+                }
+            }
         }
+    }
+
+    private boolean encrypts() {
+        return !flag(KEY_FILE).isEmpty();
     }
 
     private void download(Path file) throws IOException, GeneralSecurityException {
@@ -110,6 +134,7 @@ public final class RestoreMember {
         }
         Ticket ticket = Ticket.parse(Files.readAllBytes(source));
         log.println("Downloading " + ticket.url());
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
         HttpsURLConnection connection = connect(ticket);
         try {
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
@@ -118,13 +143,16 @@ public final class RestoreMember {
             }
             Transfer transfer = new Transfer(Duration.ofDays(1), log::println);
             transfer.begin("downloading the backup");
-            try (InputStream content = transfer.counted(connection.getInputStream())) {
-                Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
+            try (InputStream content = transfer.counted(connection.getInputStream());
+                    OutputStream out = encrypts()
+                            ? TemporaryDisk.newOutputStream(file, flag(KEY_FILE))
+                            : Files.newOutputStream(file)) {
+                new DigestInputStream(content, digest).transferTo(out);
             }
         } finally {
             connection.disconnect();
         }
-        if (!Snapshot.sha256(Files.newInputStream(file)).equals(flag("sha256"))) {
+        if (!HexFormat.of().formatHex(digest.digest()).equals(flag("sha256"))) {
             throw new IOException("the download differs from the backup that the operator verified");
         }
     }

@@ -11,8 +11,10 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,9 @@ final class SeedPod {
     private static final String CONTAINER = "restore";
     private static final String TICKET_VOLUME = "restore-ticket";
     private static final String TICKET_MOUNT = "/etc/etcd-restore";
+
+    /** With this variable the member is encrypted, so the restore gets it too, and the user's volumes, one of which has the file. */
+    private static final String KEY_FILE = "ETCD_ENCRYPTION_KEY_FILE";
 
     private SeedPod() {}
 
@@ -54,6 +59,15 @@ final class SeedPod {
                 .withResources(etcd.getResources())
                 .withSecurityContext(etcd.getSecurityContext())
                 .withTerminationMessagePolicy("FallbackToLogsOnError");
+        etcd.getEnv().stream()
+                .filter(variable -> variable.getName().equals(KEY_FILE))
+                .forEach(variable ->
+                        restore.addToEnv(variable).addToCommand("-" + RestoreMember.KEY_FILE + "=$(" + KEY_FILE + ")"));
+        if (restore.hasEnv()) {
+            Objects.requireNonNullElse(spec.pod().volumeMounts(), List.<VolumeMount>of()).stream()
+                    .filter(mount -> !mount.getMountPath().equals("/tmp"))
+                    .forEach(restore::addToVolumeMounts);
+        }
         String level =
                 spec.members().predatesQuoinLevels() ? "3.3" : spec.members().level();
         if (MemberImage.isQuoinLevel(level)) {

@@ -173,6 +173,11 @@ abstract class RestoreFixture {
         for (JsonNode word : API.get("pods/" + pod).at("/spec/initContainers/0/command")) {
             command.add(word.asText().replace("=/var/etcd", "=" + root).replace("=/etc/etcd-restore", "=" + root));
         }
+        for (JsonNode variable : API.get("pods/" + pod).at("/spec/initContainers/0/env")) {
+            command.replaceAll(word -> word.replace(
+                    "$(" + variable.path("name").asText() + ")",
+                    variable.path("value").asText()));
+        }
         assertThat(command).startsWith("/usr/local/bin/etcd-operator", RestoreMember.COMMAND);
         return RestoreMember.run(
                 command.subList(2, command.size()), shared.resolve("etcdutl"), new PrintStream(log, true, UTF_8));

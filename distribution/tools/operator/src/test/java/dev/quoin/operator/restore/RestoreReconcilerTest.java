@@ -53,6 +53,29 @@ final class RestoreReconcilerTest extends RestoreFixture {
     }
 
     @Test
+    void anEncryptedMembersVolumeGetsNoClearText() throws IOException {
+        Path keys = Files.writeString(directory.resolve("keys"), "current = k1\nk1 = " + "A".repeat(43) + "=\n");
+        API.apply("EtcdCluster", "c", """
+                spec:
+                  pod:
+                    etcdEnv: [{name: ETCD_ENCRYPTION_KEY_FILE, value: '%s'}]
+                    volumes: [{name: keys, secret: {secretName: keys}}]
+                    volumeMounts: [{name: keys, mountPath: /keys}]
+                """.formatted(keys));
+        runToEnd("r");
+
+        assertThat(API.get("pods/" + seed("r")).at("/spec/initContainers/0").findValuesAsText("mountPath"))
+                .containsOnlyOnce("/keys", "/var/etcd");
+        assertThat(log.toString(UTF_8)).contains("/member/snap/restore.db ", "--encryption-key-file=" + keys);
+        assertThat(directory.resolve(seed("r") + "/restore")).doesNotExist();
+        byte[] bucket = "authUsers".getBytes(UTF_8);
+        assertThat(Bytes.indexOf(snapshot, bucket)).isPositive();
+        byte[] download = Files.readAllBytes(directory.resolve(seed("r") + "/data/member/db"));
+        assertThat(download).hasSizeGreaterThan(snapshot.length);
+        assertThat(Bytes.indexOf(download, bucket)).isNegative();
+    }
+
+    @Test
     void resumesAfterAKillAtEveryWrite() throws IOException {
         int kills = 0;
         for (boolean killed = true; killed; kills++) {
