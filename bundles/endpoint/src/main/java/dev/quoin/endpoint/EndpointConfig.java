@@ -9,6 +9,9 @@ package dev.quoin.endpoint;
     /** No flag: the bundle settings adds it in a container, where the member has a data-dir of its own. */
     String quoin_member$_$data$_$dir() default "";
 
+    /** No flag: the launcher adds it if the member has encryption keys, and makes a certificate of its own. */
+    boolean quoin_encrypted() default false;
+
     String[] listen$_$client$_$urls() default "http://localhost:2379";
 
     String[] listen$_$client$_$http$_$urls() default {};

@@ -15,6 +15,7 @@ import java.util.List;
  * @param clientHttp the HTTP-only listeners; if there are any, those of {@code client} serve only gRPC
  * @param dialTls the client certificate for connections to other members; if absent, the peer listener's is used
  * @param peerCaKeyFile the empty path for none
+ * @param encrypted whether the member has encryption keys
  * @param selfSignedYears the validity of a self-signed certificate
  * @param clientConnectionsMax 0 for as many as the heap and the limit on open files allow
  * @param extensive whether to measure how long each call takes
@@ -32,6 +33,7 @@ record EndpointSettings(
         TlsFiles dialTls,
         Path peerCaKeyFile,
         Path memberDataDir,
+        boolean encrypted,
         int selfSignedYears,
         AccessRules access,
         CallLimits limits,
@@ -86,6 +88,7 @@ record EndpointSettings(
                         config.quoin_member$_$data$_$dir().isEmpty()
                                 ? config.data$_$dir()
                                 : config.quoin_member$_$data$_$dir()),
+                config.quoin_encrypted(),
                 config.self$_$signed$_$cert$_$validity(),
                 AccessRules.clients(
                         list(config.cors()), list(config.host$_$whitelist()), list(config.advertise$_$client$_$urls())),

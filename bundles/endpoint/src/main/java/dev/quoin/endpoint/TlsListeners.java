@@ -189,7 +189,9 @@ final class TlsListeners {
             throws TlsFilesException {
         Path directory = settings.dataDir().resolve("fixtures").resolve(kind);
         List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
-        return AutoTls.in(directory, hosts, settings.selfSignedYears(), Instant.now());
+        return settings.encrypted()
+                ? AutoTls.sealedIn(directory, hosts, settings.selfSignedYears(), Instant.now())
+                : AutoTls.in(directory, hosts, settings.selfSignedYears(), Instant.now());
     }
 
     private static void requireCertificate(List<MemberUrl> urls, TlsFiles files, String flags, String kind)

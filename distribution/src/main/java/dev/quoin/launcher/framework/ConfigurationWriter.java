@@ -32,7 +32,10 @@ public final class ConfigurationWriter implements ConfigurationWatcher.Target {
     @Override
     public void write(Map<String, Map<String, Object>> configurations) throws Refusal {
         Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
-        configurations.forEach((pid, properties) -> {
+        if (all.containsKey("dev.quoin.encryption")) {
+            all.computeIfPresent("dev.quoin.endpoint", (_, properties) -> withSealedKeys(properties));
+        }
+        Map.copyOf(all).forEach((pid, properties) -> {
             if (pid.matches(CHECKED)) {
                 all.put(pid + EFFECTIVE, properties);
             }
@@ -43,6 +46,15 @@ public final class ConfigurationWriter implements ConfigurationWatcher.Target {
                     (type, configuration) -> type.getMethod("update", Dictionary.class)
                             .invoke(configuration, FrameworkUtil.asDictionary(entry.getValue())));
         }
+    }
+
+    /** Tells the listeners not to write the key of a self-signed certificate in clear text. */
+    private static Map<String, Object> withSealedKeys(Map<String, Object> endpoint) {
+        Map<String, Object> completed = new TreeMap<>(endpoint);
+        if (Objects.equals(endpoint.get("auto-tls"), true) || Objects.equals(endpoint.get("peer-auto-tls"), true)) {
+            completed.put("quoin.encrypted", true);
+        }
+        return completed;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.pem.PemBlock;
 import dev.quoin.gocompat.x509.SelfSigned;
 import dev.quoin.os.FileModes;
 import dev.quoin.os.FileOperations;
@@ -14,7 +15,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The self-signed certificate for {@code --auto-tls}: {@code cert.pem} and {@code key.pem} in one directory. */
+/** The self-signed certificate for {@code --auto-tls}: {@code cert.pem}, and {@code key.pem} or {@code key.sealed}, in one directory. */
 public final class AutoTls {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);
 
@@ -54,16 +55,46 @@ public final class AutoTls {
     }
 
     /**
+     * Does the same for an encrypted member, which writes no key in clear text. Its key is {@link SealedKey sealed}, so each process
+     * makes a new pair. A pair in clear text stays in use until it is deleted, because clients may trust a copy of its certificate.
+     */
+    public static synchronized TlsFiles sealedIn(Path directory, List<String> hosts, int years, Instant now)
+            throws TlsFilesException {
+        Path certificate = directory.resolve("cert.pem").toAbsolutePath();
+        Path clear = directory.resolve("key.pem").toAbsolutePath();
+        Path key = directory.resolve("key.sealed").toAbsolutePath();
+        if (Files.exists(certificate) && Files.exists(clear)) {
+            return in(directory, hosts, years, now);
+        }
+        if (isUsable(certificate, key, now)) {
+            return TlsFiles.of(certificate, key);
+        }
+        try {
+            Files.createDirectories(directory, FileModes.ownerOnlyDirectory(directory));
+            SelfSigned pair = SelfSigned.ecdsa(hosts, years, now);
+            // A key without its certificate would be taken for that of the new one.
+            Files.deleteIfExists(clear);
+            replace(key, SealedKey.text(pair.key()));
+            replace(certificate, PemBlock.text(List.of(pair.certificate())));
+            LOG.atInfo()
+                    .addKeyValue("path", certificate)
+                    .addKeyValue("hosts", hosts)
+                    .log("created a self-signed certificate that lasts until this process ends, because the data"
+                            + " directory is encrypted");
+            return TlsFiles.of(certificate, key);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new TlsFilesException("cannot create a self-signed certificate in " + directory, e);
+        }
+    }
+
+    /**
      * A failure leaves the old pair in use. The certificate is replaced last, so that a renewal that a crash has interrupted is still
      * due at the next start.
      */
     private static void renewIfDue(Path certificate, Path key, List<String> hosts, int years, Instant now) {
         try {
             List<X509Certificate> chain = PemFile.read(certificate).certificates();
-            if (chain.size() != 1
-                    || !isGenerated(chain.get(0))
-                    || now.plus(RENEWAL_MARGIN)
-                            .isBefore(chain.get(0).getNotAfter().toInstant())) {
+            if (chain.size() != 1 || !isGenerated(chain.get(0)) || !isDue(chain.get(0), now)) {
                 return;
             }
             Path nextCertificate = certificate.resolveSibling("cert.pem.next");
@@ -80,6 +111,22 @@ public final class AutoTls {
                     .addKeyValue("error", e.toString())
                     .log("cannot renew the self-signed certificate");
         }
+    }
+
+    private static boolean isUsable(Path certificate, Path key, Instant now) {
+        try {
+            return !isDue(Identity.read(certificate, key).chain().get(0), now);
+        } catch (TlsFilesException missingOrOfAnotherProcess) {
+            return false;
+        }
+    }
+
+    private static boolean isDue(X509Certificate certificate, Instant now) {
+        return !now.plus(RENEWAL_MARGIN).isBefore(certificate.getNotAfter().toInstant());
+    }
+
+    private static void replace(Path file, String text) throws IOException {
+        FileOperations.rename(Files.writeString(file.resolveSibling(file.getFileName() + ".part"), text), file);
     }
 
     /** Whether Quoin or etcd made it. A person may have put another certificate in its place. */

@@ -16,6 +16,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -61,7 +62,7 @@ final class PemFile {
     /** The first private key in the file. */
     PrivateKey privateKey() throws TlsFilesException {
         try {
-            Optional<PrivateKey> key = PrivateKeys.first(blocks);
+            Optional<PrivateKey> key = PrivateKeys.first(unsealed());
             if (key.isPresent()) {
                 return key.get();
             }
@@ -73,6 +74,16 @@ final class PemFile {
                     + ": it is encrypted; remove the passphrase with openssl pkey");
         }
         throw new TlsFilesException("tls: failed to find any PEM private key in " + path);
+    }
+
+    private List<PemBlock> unsealed() throws GeneralSecurityException {
+        for (PemBlock block : blocks) {
+            if (block.label().equals(SealedKey.LABEL)) {
+                return List.of(
+                        new PemBlock("PRIVATE KEY", Base64.getEncoder().encodeToString(SealedKey.open(block.der()))));
+            }
+        }
+        return blocks;
     }
 
     /** All revocation lists, in PEM or bare DER. Whatever may be a list and cannot be read is an error. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.gocompat.pem.PemBlock;
 import dev.quoin.gocompat.x509.CertificateNames;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -84,6 +85,33 @@ final class PemFileTest {
         assertThat(endOf(AutoTls.in(directory, List.of("a"), 1, end.minusSeconds(3_599))))
                 .isAfter(end);
         files.checkKeyPair();
+    }
+
+    @Test
+    void aSealedKeyServesOnlyItsProcessAndIsRenewed() throws TlsFilesException, IOException {
+        TlsFiles files = AutoTls.sealedIn(directory, List.of("a"), 1, Instant.now());
+        files.checkKeyPair();
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("cert.pem", "key.sealed");
+        byte[] key = PemFile.read(files.key()).privateKey().getEncoded();
+        byte[] stored = PemBlock.all(Files.readAllBytes(files.key())).get(0).der();
+        assertThat(new String(stored, ISO_8859_1)).doesNotContain(new String(key, ISO_8859_1));
+
+        Instant end = endOf(files);
+        assertThat(endOf(AutoTls.sealedIn(directory, List.of("a"), 1, end.minusSeconds(3_601))))
+                .isEqualTo(end);
+        assertThat(endOf(AutoTls.sealedIn(directory, List.of("a"), 1, end))).isAfter(end);
+
+        System.clearProperty(SealedKey.PROPERTY);
+        assertThatThrownBy(files::checkKeyPair).isInstanceOf(TlsFilesException.class);
+        AutoTls.sealedIn(directory, List.of("a"), 1, Instant.now()).checkKeyPair();
+    }
+
+    @Test
+    void anEncryptedMemberKeepsAPairInClearText() throws TlsFilesException, IOException {
+        TlsFiles first = AutoTls.in(directory, List.of("a"), 1, Instant.now());
+        byte[] before = Files.readAllBytes(first.certificate());
+        assertThat(AutoTls.sealedIn(directory, List.of("a"), 1, Instant.now())).isEqualTo(first);
+        assertThat(first.certificate()).hasBinaryContent(before);
     }
 
     @Test

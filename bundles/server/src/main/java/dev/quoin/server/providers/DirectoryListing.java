@@ -113,6 +113,13 @@ public final class DirectoryListing {
 
     private void sort(Path path, FileRole role) throws IOException {
         if (role == FileRole.NO_DATA) {
+            // The keys of self-signed certificates from before the member was encrypted.
+            if (path.endsWith("fixtures")) {
+                Stream.of("client/key.pem", "peer/key.pem")
+                        .map(path::resolve)
+                        .filter(Files::exists)
+                        .forEach(key -> add(FileRole.UNKNOWN, key));
+            }
             return;
         }
         if (!Files.isDirectory(path)) {

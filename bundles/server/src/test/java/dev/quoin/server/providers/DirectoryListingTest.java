@@ -44,7 +44,8 @@ class DirectoryListingTest {
                 "m/member/snap/backend/xodus-1/00000000000.xd",
                 "m/member/snap/providers",
                 "m/member/snap/listed-as",
-                "m/fixtures/peer/key.pem",
+                "m/fixtures/peer/cert.pem",
+                "m/fixtures/peer/key.sealed",
                 "m/quoin.bundles/own.jar",
                 "m/quoin.updates/server.jar",
                 "m/quoin.deploy/state.json",
@@ -73,6 +74,7 @@ class DirectoryListingTest {
     void whateverIsUnknownIsReportedAndNotOpened() throws IOException {
         List<Path> unknown = write(
                 "m/backup.db",
+                "m/fixtures/peer/key.pem",
                 "m/member/copy",
                 "m/member/snap/db.imported",
                 "m/member/snap/db.tmp.123",

@@ -3,6 +3,7 @@ package dev.quoin.spring;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,24 +11,29 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Keeps an SSL bundle in the PEM files that a member reads.
+ * Keeps an SSL bundle in the PEM files that a member reads. Only this JVM can read the private key.
  *
  * @param prefix what the names of the port's flags begin with: {@code peer-}, or nothing for the client port
  */
 record BundleFiles(Path directory, String prefix) {
     private static final Logger LOG = LoggerFactory.getLogger(BundleFiles.class);
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     static void warnOfOptions(SslBundles bundles, String name, String advice) {
         if (bundles.getBundle(name).getOptions().isSpecified()) {
@@ -86,10 +92,35 @@ record BundleFiles(Path directory, String prefix) {
                 for (Certificate certificate : store.getCertificateChain(alias)) {
                     text.append(pem("CERTIFICATE", certificate.getEncoded()));
                 }
-                return text.append(pem("PRIVATE KEY", key.getEncoded()));
+                return text.append(pem("QUOIN SEALED KEY", sealed(key)));
             }
         }
         throw new IllegalArgumentException("the SSL bundle has no private key that can be exported");
+    }
+
+    /** Encrypts a key with a secret that stays in this JVM, in the form that the bundle endpoint reads in {@code SealedKey}. */
+    private static byte[] sealed(Key key) throws GeneralSecurityException {
+        Object secret = System.getProperties()
+                .computeIfAbsent(
+                        "quoin.tls.sealing-secret",
+                        unused -> Base64.getEncoder().encodeToString(random(32)));
+        byte[] nonce = random(12);
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                new SecretKeySpec(Base64.getDecoder().decode(secret.toString()), "AES"),
+                new GCMParameterSpec(128, nonce));
+        byte[] sealed = cipher.doFinal(key.getEncoded());
+        return ByteBuffer.allocate(nonce.length + sealed.length)
+                .put(nonce)
+                .put(sealed)
+                .array();
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        RANDOM.nextBytes(bytes);
+        return bytes;
     }
 
     private static String pem(String type, byte[] content) {

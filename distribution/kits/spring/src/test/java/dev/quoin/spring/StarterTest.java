@@ -188,6 +188,11 @@ class StarterTest {
                         "quoin.member.peer-urls=https://127.0.0.1:" + Ports.free())
                 .run(embedded -> {
                     embedded.getBean(EmbeddedMember.class).ready().join();
+                    for (String name : new String[] {"identity.pem", "peer-identity.pem"}) {
+                        assertThat(directory.resolve("data/fixtures").resolve(name))
+                                .content()
+                                .doesNotContain("PRIVATE KEY");
+                    }
                     secured.withPropertyValues("quoin.endpoints=" + url, "quoin.ssl.bundle=peers")
                             .run(remote -> {
                                 assertThat(health(remote)).isEqualTo("DOWN");
