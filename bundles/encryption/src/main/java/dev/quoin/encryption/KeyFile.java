@@ -89,6 +89,11 @@ public final class KeyFile implements EncryptionKeys {
     }
 
     private KeyList read() throws RefusedException {
+        if (file.isEmpty()) {
+            // It may be a variable that was not set, so it does not turn encryption off.
+            throw new RefusedException(SETTING + " is empty; name the file of keys, or, for a member without"
+                    + " encryption, delete the configuration " + Encryption.PID);
+        }
         try {
             KeyList list = KeyList.parse(text());
             for (Map.Entry<String, SecretKey> key : list.keys().entrySet()) {

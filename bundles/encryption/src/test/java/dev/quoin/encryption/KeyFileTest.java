@@ -49,6 +49,15 @@ class KeyFileTest {
         Files.writeString(path(), text(lines));
     }
 
+    /** A console saves this for a form that was left empty. */
+    @Test
+    void anEmptySettingSaysHowToRunWithoutEncryption() {
+        assertThatThrownBy(new KeyFile(Map.of(KeyFile.SETTING, ""))::current)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll(
+                        "encryption-key-file is empty", "delete the configuration dev.quoin.encryption");
+    }
+
     @Test
     void readsTheFileAsEditorsSaveIt() throws IOException {
         String typed = text("# keys\r;\r;  k1=ONE \r;\tk2\u00a0=\u00a0TWO # since March\r;current = k2");

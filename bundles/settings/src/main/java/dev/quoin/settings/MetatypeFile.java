@@ -9,7 +9,6 @@ import java.util.Map;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Run by the build: writes the Metatype descriptions of the configurations that the table of flags defines. Consoles show only
@@ -17,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetatypeFile {
     private static final String NAMESPACE = "http://www.osgi.org/xmlns/metatype/v1.2.0";
+
+    /** Unlike the flag, the key may not be empty: that its configuration exists turns encryption on. */
+    private static final String KEY_FILE_HELP = "File with the keys that encrypt the data directory, as in"
+            + " docs/encryption.md. Saving this form turns encryption on, and restarts the member.";
 
     private MetatypeFile() {}
 
@@ -42,11 +45,7 @@ public final class MetatypeFile {
             for (Map.Entry<String, Key> key : schema.keys(pid).entrySet()) {
                 // Older names of a key are left out.
                 if (key.getKey().equals(key.getValue().property())) {
-                    attribute(
-                            xml,
-                            new Form(schema, pid),
-                            key.getValue(),
-                            schema.table().find(key.getKey()));
+                    attribute(xml, schema, pid, key.getValue());
                 }
             }
             xml.writeEndElement();
@@ -59,15 +58,17 @@ public final class MetatypeFile {
         }
     }
 
-    private static void attribute(XMLStreamWriter xml, Form form, Key key, @Nullable Flag flag)
-            throws XMLStreamException {
+    private static void attribute(XMLStreamWriter xml, Schema schema, String pid, Key key) throws XMLStreamException {
         String name = key.property();
+        Flag flag = schema.table().find(name);
+        Form form = new Form(schema, pid);
+        boolean keyFile = pid.equals(Schema.ENCRYPTION);
         xml.writeEmptyElement("AD");
         xml.writeAttribute("id", name);
         xml.writeAttribute("name", name);
         xml.writeAttribute("type", "String");
-        xml.writeAttribute("required", "false");
-        String help = flag == null ? "Set by bin/etcd for a proxy." : flag.help();
+        xml.writeAttribute("required", String.valueOf(keyFile));
+        String help = flag == null ? "Set by bin/etcd for a proxy." : keyFile ? KEY_FILE_HELP : flag.help();
         String fixed = form.fixedDefault(name);
         xml.writeAttribute("description", fixed.isEmpty() ? help : help + " Default: " + fixed + ".");
         String value = form.unsetText(key);
