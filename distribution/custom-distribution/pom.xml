@@ -157,7 +157,7 @@
                     <argument>--tools=${quoin.tools}</argument>
                     <argument>--native-crypto=${quoin.native-crypto}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
-                    <argument>--include=${quoin.include}</argument>
+                    <argument>${quoin.include-option}</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>
                 </configuration>
@@ -176,6 +176,21 @@
             <artifactId>build-helper-maven-plugin</artifactId>
             <version>3.9.1</version>
             <executions>
+              <!-- quoin.version may name a release without this option. An argument cannot be left out, so another one is repeated. -->
+              <execution>
+                <id>include-option</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <name>quoin.include-option</name>
+                  <value>--include=${quoin.include}</value>
+                  <regex>^--include=$</regex>
+                  <replacement>--native-crypto=${quoin.native-crypto}</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
               <execution>
                 <id>attach</id>
                 <phase>package</phase>

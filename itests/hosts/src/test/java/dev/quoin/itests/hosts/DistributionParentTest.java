@@ -20,11 +20,11 @@ final class DistributionParentTest {
 
         String log = project.maven("-X", "-Dquoin.tools=none", "package");
         assertThat(log.lines().filter(line -> line.contains("DistributionCommand.main(--")))
-                .as("release 1.0.0 must know all options")
+                .as("release 2.0.0 must know all options")
                 .singleElement()
                 .asString()
                 .contains("--tools=none")
-                .doesNotContain("native-crypto");
+                .doesNotContain("--include");
         assertThat(Program.output("tar", "tzf", tarball)).contains("system/own/greeting/", "lib/native/");
 
         Path pom = project.path("distribution/pom.xml");
