@@ -12,7 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a member waits for while it starts, so that the order in which services appear does not matter. A condition is a
- * {@link BooleanSupplier} service with a {@code quoin.role}; a role without such a service is met.
+ * {@link BooleanSupplier} service with a {@code quoin.role}; a role without such a service is met. None is met while the framework stops.
  */
 final class StartConditions {
 
@@ -112,7 +114,8 @@ final class StartConditions {
                     return false;
                 }
             }
-            return true;
+            // A refused start stops the framework, which takes the unmet conditions away before the member.
+            return context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).getState() != Bundle.STOPPING;
         } catch (InvalidSyntaxException e) {
             throw new IllegalArgumentException(role, e);
         } catch (IllegalStateException stopped) {

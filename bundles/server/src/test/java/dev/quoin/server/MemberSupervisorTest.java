@@ -15,9 +15,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 @Timeout(60)
@@ -121,6 +123,17 @@ final class MemberSupervisorTest {
         open.set(true);
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         supervisor.close(NextMember.NONE, 30_000);
+    }
+
+    @Test
+    void thePortsOfAnEndpointThatAStoppingFrameworkHasRemovedDoNotCountAsOpen() {
+        AtomicInteger state = new AtomicInteger(Bundle.ACTIVE);
+        Bundle framework = proxy(Bundle.class, method -> state.get());
+        BundleContext context =
+                proxy(BundleContext.class, method -> method.equals("getBundle") ? framework : List.of());
+        assertThat(StartConditions.isMet(context, ServiceRoles.PORTS_OPEN)).isTrue();
+        state.set(Bundle.STOPPING);
+        assertThat(StartConditions.isMet(context, ServiceRoles.PORTS_OPEN)).isFalse();
     }
 
     private MemberSupervisor run() {
