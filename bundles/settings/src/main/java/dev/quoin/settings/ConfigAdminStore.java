@@ -66,6 +66,11 @@ final class ConfigAdminStore implements EffectiveSettings.Store {
     }
 
     @Override
+    public boolean isWritten(String pid) throws IOException {
+        return stored(pid) != null;
+    }
+
+    @Override
     public void write(String pid, Map<String, Object> values) throws IOException {
         configuration(pid).update(FrameworkUtil.asDictionary(values));
     }

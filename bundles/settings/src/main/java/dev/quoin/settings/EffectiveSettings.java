@@ -27,6 +27,9 @@ final class EffectiveSettings implements SettingsCheck {
     /** The property of an effective configuration that lists the errors in spite of which it was applied. */
     static final String KNOWN_ERRORS = "quoin.known-errors";
 
+    /** The property that tells the listeners not to write the key of a self-signed certificate in clear text. */
+    static final String ENCRYPTED = "quoin.encrypted";
+
     private static final Logger LOG = LoggerFactory.getLogger(EffectiveSettings.class);
     private static final int SHOWN_MAX = 20;
     private static final String CERT_AUTH = "client-cert-auth";
@@ -35,6 +38,9 @@ final class EffectiveSettings implements SettingsCheck {
     interface Store {
         @Nullable
         Map<String, Object> read(String pid) throws IOException;
+
+        /** Whether a user has written a configuration, which need not be one that is checked here. */
+        boolean isWritten(String pid) throws IOException;
 
         void write(String pid, Map<String, Object> values) throws IOException;
 
@@ -134,6 +140,9 @@ final class EffectiveSettings implements SettingsCheck {
             Map<String, Object> values = new TreeMap<>(checked.values());
             if (pid.equals(Schema.ENDPOINT)) {
                 PeerCaDirectory.prepare(values, written.getOrDefault(Schema.MEMBER, store.read(Schema.MEMBER)));
+                if (makesOwnCertificate(values) && store.isWritten(Schema.ENCRYPTION)) {
+                    values.put(ENCRYPTED, true);
+                }
             }
             if (!errors.isEmpty()) {
                 values.put(KNOWN_ERRORS, errors.toArray(String[]::new));
@@ -148,6 +157,10 @@ final class EffectiveSettings implements SettingsCheck {
         errors.forEach(error -> found.add(error + outcome));
         found.addAll(checked.warnings());
         return found;
+    }
+
+    private static boolean makesOwnCertificate(Map<String, Object> endpoint) {
+        return Objects.equals(endpoint.get("auto-tls"), true) || Objects.equals(endpoint.get("peer-auto-tls"), true);
     }
 
     private static List<String> knownErrors(Map<String, Object> effective) {

@@ -43,6 +43,17 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
     }
 
     @Test
+    void theListenersOfAnEncryptedMemberAreToldToProtectTheKeysThatTheyMake() {
+        Map<String, Object> endpoint = Map.of("auto-tls", "true", "listen-client-urls", "https://127.0.0.1:2379");
+        settings.updated(Schema.ENDPOINT, endpoint);
+        assertThat(stored.get(Schema.ENDPOINT)).doesNotContainKey(EffectiveSettings.ENCRYPTED);
+
+        stored.put(Schema.ENCRYPTION, Map.of("encryption-key-file", "keys"));
+        settings.updated(Schema.ENDPOINT, endpoint);
+        assertThat(stored.get(Schema.ENDPOINT)).containsEntry(EffectiveSettings.ENCRYPTED, true);
+    }
+
+    @Test
     void aFirstConfigurationIsAppliedDespiteErrorsAndSoAreChangesThatAddNone() {
         settings.updated(PID, Map.of("max-wals", "7", "colour", "blue"));
         assertThat(stored.get(PID)).containsEntry("max-wals", 7L).doesNotContainKey("colour");
@@ -168,6 +179,11 @@ final class EffectiveSettingsTest implements EffectiveSettings.Store {
     @Override
     public @Nullable Map<String, Object> read(String pid) {
         return stored.get(pid);
+    }
+
+    @Override
+    public boolean isWritten(String pid) {
+        return stored.containsKey(pid);
     }
 
     @Override

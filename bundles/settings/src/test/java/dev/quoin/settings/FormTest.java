@@ -86,6 +86,11 @@ final class FormTest implements EffectiveSettings.Store {
     }
 
     @Override
+    public boolean isWritten(String pid) {
+        return stored.containsKey(pid);
+    }
+
+    @Override
     public void write(String pid, Map<String, Object> values) {
         changes.add(pid + " = " + values);
         stored.put(pid, values);

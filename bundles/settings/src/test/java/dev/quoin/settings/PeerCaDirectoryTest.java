@@ -64,6 +64,11 @@ final class PeerCaDirectoryTest implements EffectiveSettings.Store {
     }
 
     @Override
+    public boolean isWritten(String pid) {
+        return stored.containsKey(pid);
+    }
+
+    @Override
     public void write(String pid, Map<String, Object> values) {
         stored.put(pid, values);
         if (pid.equals(Schema.MEMBER)) {
