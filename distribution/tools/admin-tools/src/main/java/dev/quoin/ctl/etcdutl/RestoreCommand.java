@@ -144,8 +144,9 @@ final class RestoreCommand extends OfflineCommand {
                 BackendSnapshot stored = new EditedDatabase(state.database());
                 latest = Schema.latestRevision(stored);
                 revision = raised(latest, bump, alone);
-                cluster = cluster(
-                        token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored, revision));
+                String chosen =
+                        token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored, revision);
+                cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, chosen);
                 EditedDatabase database = edit(state, latest, revision);
                 RestoredDirectory.write(database, cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
@@ -245,12 +246,10 @@ final class RestoreCommand extends OfflineCommand {
         return state;
     }
 
+    // No signature here may name a class of the server: picocli reads them all, also in a distribution without it.
     private boolean hasSeveralMembers() throws CommandException {
-        return cluster("").bootstrapEntries().size() > 1;
-    }
-
-    private NewCluster cluster(String clusterToken) throws CommandException {
-        return OfflineMember.newCluster(name, initialCluster, peerUrls, clusterToken);
+        NewCluster cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, "");
+        return cluster.bootstrapEntries().size() > 1;
     }
 
     private EditedDatabase edit(StoredState state, long latest, long revision) throws IOException, CommandException {
