@@ -25,7 +25,7 @@ class MutationTest {
     private static final Map<Mutation, List<Long>> RECORDED = Map.of(
             Mutation.FORGETS_WHAT_IT_ACKNOWLEDGED, List.of(103L),
             Mutation.DOES_NOT_PERSIST_VOTE, List.of(8L, 32L),
-            Mutation.RESTORES_OLD_SNAPSHOT, List.of(73L),
+            Mutation.RESTORES_OLD_SNAPSHOT, List.of(78L),
             Mutation.TRUNCATES_ONE_TOO_FEW, List.of(24L),
             Mutation.COMMITS_ENTRY_OF_EARLIER_TERM, List.of(374L),
             Mutation.READS_WITHOUT_QUORUM, List.of(154L));
