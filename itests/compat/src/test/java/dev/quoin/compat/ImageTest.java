@@ -142,7 +142,7 @@ final class ImageTest {
     @Test
     @Tag("long")
     void runsRocksDb() throws IOException {
-        Image plain = build("rocksdb", "--no-shared-classes");
+
         Path volume = volume("rocksdb");
         Files.copy(Path.of(System.getProperty("quoin.rocksdb")), volume.resolve("rocksdb.jar"));
         String client = "http://127.0.0.1:" + Ports.free();
@@ -150,9 +150,9 @@ final class ImageTest {
                 + " exec etcd --data-dir=/var/etcd/data --storage-backend=rocksdb --listen-client-urls=" + client
                 + " --advertise-client-urls=" + client + " --listen-peer-urls=http://127.0.0.1:" + Ports.free();
         try (Program member =
-                Program.start(container(plain, volume, "/bin/sh", "-ec", start), directory.resolve("rocksdb.log"))) {
+                Program.start(container(image(), volume, "/bin/sh", "-ec", start), directory.resolve("rocksdb.log"))) {
             member.awaitLine("serving client traffic");
-            assertThat(Program.output(container(plain, volume, "etcdctl", "--endpoints=" + client, "put", "a", "b")))
+            assertThat(Program.output(container(image(), volume, "etcdctl", "--endpoints=" + client, "put", "a", "b")))
                     .isEqualTo("OK\n");
             assertThat(volume.resolve("data/member/snap/backend")).isDirectoryContaining("glob:**/rocksdb-*");
         }

@@ -2,6 +2,7 @@ package dev.quoin.compat.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Output;
@@ -42,6 +43,7 @@ class ArchiveFaultsTest {
         directory = shared;
         archive = new Archive(shared.resolve("archive"));
         member = Server.of(Server.Kind.QUOIN, shared.resolve("data"))
+                .alwaysEmbedded()
                 .flags("--snapshot-count=20", "--snapshot-catchup-entries=5", "--compatibility-level=3.6")
                 .start();
         try (Program archiver = archive.start(member.endpoint());
@@ -281,8 +283,7 @@ class ArchiveFaultsTest {
     @Test
     @Order(Integer.MAX_VALUE) // it replaces the member's data
     void refusesAnotherClusterAndBeginsATimelineForItsOwn() throws IOException {
-        try (Server other =
-                Server.of(Server.Kind.QUOIN, directory.resolve("other")).start()) {
+        try (Server other = Embedded.start(Server.Kind.QUOIN, directory.resolve("other"))) {
             assertRunFails(other, "the archive is of cluster");
         }
         member.stop();
@@ -310,7 +311,7 @@ class ArchiveFaultsTest {
     @Test
     void aBaseThatIsLargerThanTheHeapIsExported() throws IOException {
         Archive large = new Archive(directory.resolve("large"));
-        try (Server source = Server.start(Server.Kind.QUOIN, directory.resolve("large-data"));
+        try (Server source = Embedded.start(Server.Kind.QUOIN, directory.resolve("large-data"));
                 Client client = new Client(source)) {
             for (int i = 0; i < 120; i++) {
                 client.put("/big/" + i, "v".repeat(700_000));

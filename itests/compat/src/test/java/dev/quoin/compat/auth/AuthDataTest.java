@@ -2,6 +2,7 @@ package dev.quoin.compat.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
@@ -46,8 +47,10 @@ class AuthDataTest {
             rpcs.call(alice, "KV/Put", "key: '/alice/k' value: 'kept'");
             etcd.stop();
         }
-        refusedWithoutTheFeature(release, data);
-        try (Server quoin = Server.start(Kind.QUOIN, release, data, flags);
+        if (release.equals(Release.INSTALLED)) {
+            refusedWithoutTheFeature(data);
+        }
+        try (Server quoin = Embedded.start(Kind.QUOIN, release, data, flags);
                 Rpcs rpcs = new Rpcs(quoin)) {
             assertThat(rpcs.outcome(alice, "KV/Range", "key: '/alice/k'"))
                     .as("etcd's token")
@@ -73,9 +76,9 @@ class AuthDataTest {
         }
     }
 
-    private static void refusedWithoutTheFeature(Release release, Path data) throws Exception {
+    private static void refusedWithoutTheFeature(Path data) throws Exception {
         Map<String, String> features = Map.of("QUOIN_FEATURES", "storage-xodus,api-v3");
-        try (Server without = Server.launch(Kind.QUOIN, release, data, features)) {
+        try (Server without = Server.launch(Kind.QUOIN, data, features)) {
             assertThat(without.process().waitFor(2, TimeUnit.MINUTES)).isTrue();
             assertThat(without.process().exitValue()).isEqualTo(1);
             assertThat(without.log()).contains("add the feature auth");

@@ -72,7 +72,7 @@ class AuthenticatorClusterTest {
                             member.at(release)
                                     .flags("--bcrypt-cost=4", "--election-timeout=3000", "--auth-token=" + tokens);
                             if (member.kind() == Kind.QUOIN) {
-                                issuer.trustedBy(member).embedded();
+                                issuer.trustedBy(member).alwaysEmbedded();
                             }
                         })
                         .start();

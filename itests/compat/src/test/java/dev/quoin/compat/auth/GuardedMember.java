@@ -47,7 +47,7 @@ final class GuardedMember implements AutoCloseable {
                 "--trusted-ca-file=" + replace("ca.pem", authority.chainPem() + formerAuthority.chainPem()),
                 "--client-crl-file=" + replace("crl.pem", authority.revocationPem(BigInteger.ONE)));
         server = Server.of(Server.Kind.QUOIN, directory.resolve("data"))
-                .embedded()
+                .alwaysEmbedded()
                 .at(Release.INSTALLED)
                 .flags(tlsFlags.toArray(String[]::new))
                 .flags(flags)

@@ -36,7 +36,7 @@ class MixedClusterTest {
         try (Cluster cluster = Cluster.of(
                                 directory,
                                 List.of(Kind.ETCD, Kind.QUOIN),
-                                member -> member.embedded()
+                                member -> member.alwaysEmbedded()
                                         .at(release)
                                         .flags("--bcrypt-cost=4", "--election-timeout=2000"))
                         .start();
@@ -77,7 +77,7 @@ class MixedClusterTest {
         try (Cluster cluster = Cluster.of(
                                 directory,
                                 List.of(Kind.ETCD, Kind.QUOIN),
-                                member -> member.embedded()
+                                member -> member.alwaysEmbedded()
                                         .at(release)
                                         .flags("--bcrypt-cost=4", "--election-timeout=2000", jwt))
                         .start();

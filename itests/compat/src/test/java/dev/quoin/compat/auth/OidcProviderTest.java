@@ -70,7 +70,7 @@ class OidcProviderTest {
         try (Cluster cluster = Cluster.of(
                                 directory,
                                 List.of(Kind.QUOIN, Kind.QUOIN),
-                                member -> member.embedded()
+                                member -> member.alwaysEmbedded()
                                         .variable("QUOIN_FEATURES", "quoin,oidc")
                                         .flags(
                                                 setting.formatted(issuer, lateFile),

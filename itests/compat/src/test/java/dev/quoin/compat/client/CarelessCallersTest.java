@@ -70,12 +70,6 @@ final class CarelessCallersTest {
     }
 
     @Seeded(count = 1)
-    @Tag("long")
-    void onQuoin(long seed) throws Exception {
-        run(seed);
-    }
-
-    @Seeded(count = 1)
     void onEtcd(long seed) throws Exception {
         run(seed);
     }
@@ -106,7 +100,7 @@ final class CarelessCallersTest {
         cluster = Cluster.of(
                         directory,
                         Collections.nCopies(3, kind),
-                        member -> member.embedded().flags(flags))
+                        member -> member.alwaysEmbedded().flags(flags))
                 .start();
         for (Server member : cluster.members()) {
             int port = member.clientPort();

@@ -18,10 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The Java client with many watches and a large cache. */
 @Tag("long")
@@ -31,8 +30,8 @@ final class ClientScaleTest {
     private static final int KEYS = 100_000;
     private static final int BATCH = 100;
 
-    private static Server start(Server.Kind kind, Path directory) throws IOException {
-        return Server.start(kind, directory.resolve("data"), Map.of("QUOIN_HEAP", "128m"));
+    private static Server start(Path directory) throws IOException {
+        return Server.start(Server.Kind.QUOIN, directory.resolve("data"), Map.of("QUOIN_HEAP", "128m"));
     }
 
     private static long fill(Client client, int keys, String value) {
@@ -50,13 +49,11 @@ final class ClientScaleTest {
         return revision;
     }
 
-    @ParameterizedTest
-    @EnumSource(Server.Kind.class)
-    void tenThousandWatchesOutlastARestartAndBlockedListeners(Server.Kind kind, @TempDir Path directory)
-            throws Exception {
+    @Test
+    void tenThousandWatchesOutlastARestartAndBlockedListeners(@TempDir Path directory) throws Exception {
         CompletableFuture<Void> returns = new CompletableFuture<>();
         AtomicInteger events = new AtomicInteger();
-        try (Server member = start(kind, directory);
+        try (Server member = start(directory);
                 Client client = Client.builder()
                         .endpoints(member.endpoint())
                         .failoverTimeout(Await.LIMIT)
@@ -82,11 +79,10 @@ final class ClientScaleTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Server.Kind.class)
-    void aCacheFollowsAHundredThousandKeys(Server.Kind kind, @TempDir Path directory) throws Exception {
+    @Test
+    void aCacheFollowsAHundredThousandKeys(@TempDir Path directory) throws Exception {
         AtomicInteger events = new AtomicInteger();
-        try (Server member = start(kind, directory);
+        try (Server member = start(directory);
                 Client client = Client.builder()
                         .endpoints(member.endpoint())
                         .failoverTimeout(Await.LIMIT)

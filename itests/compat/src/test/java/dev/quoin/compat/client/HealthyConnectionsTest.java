@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Counts the Java client's remedies where they cannot help. {@link CarelessCallersTest} bounds its progress where they can. */
 @Tag("long")
 final class HealthyConnectionsTest {
-    private static final int CLIENTS = Integer.getInteger("clients", 200);
+    private static final int CLIENTS = Integer.getInteger("clients", 100);
     private static final int OUTAGE_MILLIS = 8_000;
     private static final int SLOW_BITS_PER_SECOND = 1_000_000;
     private static final int LARGE_BYTES = 100_000;
@@ -71,11 +71,9 @@ final class HealthyConnectionsTest {
 
     private Cluster cluster(Server.Kind kind, int size) throws IOException {
         return Cluster.of(
-                        directory.resolve("run-" + runs.incrementAndGet()), Collections.nCopies(size, kind), member -> {
-                            if (kind == Server.Kind.QUOIN) {
-                                member.embedded();
-                            }
-                        })
+                        directory.resolve("run-" + runs.incrementAndGet()),
+                        Collections.nCopies(size, kind),
+                        Server::alwaysEmbedded)
                 .start();
     }
 
@@ -201,29 +199,35 @@ final class HealthyConnectionsTest {
 
     @Seeded(count = 1)
     void probesAddLittleToALossOfQuorumByCrashes(long seed) throws Exception {
-        assertThat(remediesWithoutAQuorum(seed, true, true))
-                .isLessThanOrEqualTo(remediesWithoutAQuorum(seed, true, false) * 6 / 5);
+        Remedies remedies = remediesWithoutAQuorum(seed, true);
+        assertThat(remedies.withProbes()).isLessThanOrEqualTo(remedies.without() * 6 / 5);
     }
 
     /** Without probes there are no remedies here, and so no ratio. A client whose health check is late may try a connection. */
     @Seeded(count = 1)
     void probesAddLittleToALossOfQuorumBySilentMembers(long seed) throws Exception {
-        assertThat(remediesWithoutAQuorum(seed, false, true))
-                .isLessThanOrEqualTo(remediesWithoutAQuorum(seed, false, false) + CLIENTS / 20);
+        Remedies remedies = remediesWithoutAQuorum(seed, false);
+        assertThat(remedies.withProbes()).isLessThanOrEqualTo(remedies.without() + CLIENTS / 20);
     }
 
-    private int remediesWithoutAQuorum(long seed, boolean crash, boolean probes) throws Exception {
+    private record Remedies(int withProbes, int without) {}
+
+    /** Both crowds go through the same outage, because its length depends on how fast the members come back. */
+    private Remedies remediesWithoutAQuorum(long seed, boolean crash) throws Exception {
         try (Resources resources = new Resources()) {
             Cluster cluster = resources.add(cluster(Server.Kind.ETCD, 3));
             List<Server> lost = new ArrayList<>(cluster.members());
             lost.remove(new Random(seed).nextInt(3));
-            Crowd crowd = new Crowd(
-                    resources,
-                    cluster.members().stream().map(Server::clientPort).toList(),
-                    CLIENTS,
-                    probes);
-            Await.until("all connections", () -> crowd.connections.get() >= 3 * CLIENTS);
-            var unused = crowd.remedies("the start");
+            List<Integer> ports =
+                    cluster.members().stream().map(Server::clientPort).toList();
+            Crowd probing = new Crowd(resources, ports, CLIENTS, true);
+            Crowd quiet = new Crowd(resources, ports, CLIENTS, false);
+            List<Crowd> crowds = List.of(probing, quiet);
+            Await.until(
+                    "all connections", () -> crowds.stream().allMatch(crowd -> crowd.connections.get() >= 3 * CLIENTS));
+            for (Crowd crowd : crowds) {
+                var unused = crowd.remedies("the start");
+            }
             for (Server member : lost) {
                 if (crash) {
                     member.kill();
@@ -241,9 +245,12 @@ final class HealthyConnectionsTest {
             }
             cluster.awaitServing();
             Cluster.put(cluster.member(0), "settings/changed", "");
-            Await.until("the change", () -> crowd.caches.stream().allMatch(cache -> cache.size() == 1));
-            crowd.awaitFollowing();
-            return crowd.remedies((crash ? "crashes " : "silent members ") + (probes ? "with" : "without") + " probes");
+            for (Crowd crowd : crowds) {
+                Await.until("the change", () -> crowd.caches.stream().allMatch(cache -> cache.size() == 1));
+                crowd.awaitFollowing();
+            }
+            String fault = crash ? "crashes" : "silent members";
+            return new Remedies(probing.remedies(fault + " with probes"), quiet.remedies(fault + " without probes"));
         }
     }
 

@@ -29,7 +29,7 @@ final class IntermediariesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        cluster = Cluster.of(directory, Collections.nCopies(3, Server.Kind.QUOIN), Server::embedded)
+        cluster = Cluster.of(directory, Collections.nCopies(3, Server.Kind.QUOIN), Server::alwaysEmbedded)
                 .start();
     }
 

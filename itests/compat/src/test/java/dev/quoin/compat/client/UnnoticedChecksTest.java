@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.client.Client;
 import dev.quoin.client.ConnectionMonitor;
 import dev.quoin.client.ConnectionState;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.StallRelay;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class UnnoticedChecksTest {
     @BeforeEach
     void start() throws IOException {
         audit = directory.resolve("audit");
-        member = Server.start(
+        member = Embedded.start(
                 Server.Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4", "--auth-audit-log=" + audit);
     }
 

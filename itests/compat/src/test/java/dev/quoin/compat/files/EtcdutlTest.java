@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.EtcdLevel;
@@ -12,20 +13,17 @@ import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/etcdutl} on Quoin's directories, and Quoin on what it writes. */
@@ -35,17 +33,23 @@ class EtcdutlTest {
     @TempDir
     private Path directory;
 
-    static Stream<String> engines() {
-        return Seeds.full() ? Stream.of("xodus", "mvstore", "memory") : Stream.of("xodus");
+    @Test
+    void defragmentsHashesAndBacksUp() throws IOException {
+        defragmentHashAndBackUp("xodus");
     }
 
     @ParameterizedTest
-    @MethodSource("engines")
-    void defragmentsHashesAndBacksUp(String engine) throws IOException {
+    @ValueSource(strings = {"mvstore", "memory"})
+    @Tag("long")
+    void defragmentsHashesAndBacksUpTheOtherEngines(String engine) throws IOException {
+        defragmentHashAndBackUp(engine);
+    }
+
+    private void defragmentHashAndBackUp(String engine) throws IOException {
         Path data = directory.resolve("data");
         Path backup = directory.resolve("backup");
         String backend = "--storage-backend=" + engine;
-        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, data, backend, "--snapshot-count=5")) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, data, backend, "--snapshot-count=5")) {
             for (int i = 0; i < 12; i++) {
                 assertThat(quoin.etcdctl("put", "key", "value-" + i).status()).isZero();
             }
@@ -55,7 +59,7 @@ class EtcdutlTest {
         done("defrag", "--data-dir=" + data);
         done("backup", "--data-dir=" + data, "--backup-dir=" + backup);
         assertThat(done("hashkv", data + "/member/snap/db")).endsWith(done("hashkv", backup.toString()));
-        try (Server quoin = Server.startEmbedded(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
             assertThat(quoin.etcdctl("get", "key").text()).isEqualTo("key\nvalue-11\n");
             assertThat(quoin.etcdctl("member", "list").text().lines()).hasSize(1);
         }
@@ -103,22 +107,14 @@ class EtcdutlTest {
     }
 
     /** Without a snapshot, the memory engine has no checkpoint before the migration. */
-    static Stream<Arguments> migrations() {
-        Stream<Arguments> few =
-                Stream.of(Arguments.of("xodus", 100_000), Arguments.of("mvstore", 3), Arguments.of("memory", 100_000));
-        Stream<Arguments> others =
-                Stream.of(Arguments.of("xodus", 3), Arguments.of("mvstore", 100_000), Arguments.of("memory", 3));
-        return Seeds.full() ? Stream.concat(few, others) : few;
-    }
-
     @ParameterizedTest
-    @MethodSource("migrations")
+    @CsvSource({"xodus, 100000", "mvstore, 3", "memory, 100000", "memory, 3"})
     @Tag("long")
     void migratesTheStorageVersionAndV2Keys(String engine, int snapshotCount) throws Exception {
         Path data = directory.resolve("data");
         String[] flags = {"--storage-backend=" + engine, "--snapshot-count=" + snapshotCount, "--enable-v2"};
         boolean stored = !engine.equals("memory") || snapshotCount == 3;
-        try (Server quoin = Server.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
             for (int i = 0; i < 6; i++) {
                 ProcessBuilder set = Etcdctl.process(
                         "--endpoints=" + quoin.endpoint(),
@@ -148,7 +144,7 @@ class EtcdutlTest {
             // No entry of the WAL holds the new keys, and a backend that is lost is still rebuilt with them.
             new LocalDisk().delete(data.resolve("member/snap/backend"));
         }
-        try (Server quoin = Server.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
             assertThat(quoin.etcdctl("get", "", "--prefix").text()).isEqualTo("/d/k\nv5\n");
             assertThat(quoin.etcdctl("put", "next", "1").status()).isZero();
             quoin.stop();

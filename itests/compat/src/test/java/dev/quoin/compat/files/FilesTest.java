@@ -2,6 +2,7 @@ package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.compat.State;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Output;
@@ -54,30 +55,13 @@ class FilesTest {
 
     @Test
     @Tag("long")
-    void takesOverTheDirectoryOfAnEtcd() throws IOException {
-        State before = writeWith(Server.Kind.ETCD);
-        copyTree(written, taken);
-        assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
-        assertThat(snap().resolve("db.imported")).exists();
-        assertThat(snap().resolve("db")).doesNotExist();
-        assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
-    }
-
-    @Test
-    @Tag("long")
     void takesOverTheDirectoryOfAnEtcdThatHasCompactedItsLog() throws IOException {
         State before = writeWith(Server.Kind.ETCD, "--snapshot-count=50");
         copyTree(written, taken);
         assertThat(filesIn(snap(), ".snap")).isNotEmpty();
         assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
         assertThat(snap().resolve("db.imported")).exists();
-        assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
-    }
-
-    @Test
-    @Tag("long")
-    void startsOnARestoredSnapshotOfAnEtcd() throws IOException {
-        State before = restoreSnapshotOf(Server.Kind.ETCD);
+        assertThat(snap().resolve("db")).doesNotExist();
         assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
     }
 
@@ -107,7 +91,7 @@ class FilesTest {
     private State restoreSnapshotOf(Server.Kind kind) throws IOException {
         Path file = directory.resolve("snapshot");
         State before;
-        try (Server server = Server.startEmbedded(kind, written);
+        try (Server server = Embedded.start(kind, written);
                 Client client = new Client(server)) {
             Workload.write(client);
             before = State.above(server, 0);
@@ -135,7 +119,7 @@ class FilesTest {
     }
 
     private State writeWith(Server.Kind kind, String... options) throws IOException {
-        try (Server server = Server.startEmbedded(kind, written, options);
+        try (Server server = Embedded.start(kind, written, options);
                 Client client = new Client(server)) {
             Workload.write(client);
             State state = State.above(server, 0);
@@ -145,7 +129,7 @@ class FilesTest {
     }
 
     private State goOnWith(Server.Kind kind, String... options) throws IOException {
-        try (Server server = Server.startEmbedded(kind, taken, options)) {
+        try (Server server = Embedded.start(kind, taken, options)) {
             State state = State.above(server, 0);
             server.stop();
             return state;

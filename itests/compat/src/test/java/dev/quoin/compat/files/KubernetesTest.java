@@ -75,7 +75,7 @@ class KubernetesTest {
     private final int port = Ports.free();
 
     @Test
-    void everyStoredObjectIsWhatTheApiServerShows() throws Exception {
+    void everyStoredObjectIsWhatTheApiServerShowsAndItsTokensLogIn() throws Exception {
         try (Server quoin = Server.start(Server.Kind.QUOIN, directory.resolve("data"))) {
             Process apiServer = startApiServer(quoin.endpoint());
             try {
@@ -88,38 +88,28 @@ class KubernetesTest {
                 String dump = output(
                         List.of(Distribution.program("etcdhelper").toString(), "-endpoint", quoin.endpoint(), "dump"));
                 compare(JsonParser.parseString(dump).getAsJsonArray(), served());
+                serviceAccountsLogInWithTheirTokens(apiServer);
             } finally {
                 apiServer.destroyForcibly().waitFor();
             }
         }
     }
 
-    @Test
-    void serviceAccountsLogInWithTheirTokens() throws Exception {
-        try (Server store = Server.start(Server.Kind.QUOIN, directory.resolve("data"))) {
-            Process apiServer = startApiServer(store.endpoint());
-            try {
-                awaitReady(apiServer);
-                kubectl("create", "serviceaccount", "member");
-                kubectl("create", "serviceaccount", "web");
-                String own = kubectl("create", "token", "member");
-                String web =
-                        kubectl("create", "token", "web", "--audience=etcd").strip();
-                String forKubernetes = kubectl("create", "token", "web").strip();
-                try (Server member = trustingApiServer(Files.writeString(directory.resolve("member.token"), own))) {
-                    member.awaitLine("fetched the keys of an OIDC issuer");
-                    // Tokens are verified without the issuer.
-                    apiServer.destroyForcibly().waitFor();
-                    assertThat(member.print("--user=web:" + web, "put", "/web/k", "v"))
-                            .isEqualTo("OK\n");
-                    assertThat(member.tryPrint("--user=web:" + web, "get", "/other"))
-                            .contains("permission denied");
-                    assertThat(member.tryPrint("--user=web:" + forKubernetes, "get", "/web/k"))
-                            .contains("authentication failed");
-                }
-            } finally {
-                apiServer.destroyForcibly().waitFor();
-            }
+    /** It ends the API server. */
+    private void serviceAccountsLogInWithTheirTokens(Process apiServer) throws Exception {
+        kubectl("create", "serviceaccount", "member");
+        kubectl("create", "serviceaccount", "web");
+        String own = kubectl("create", "token", "member");
+        String web = kubectl("create", "token", "web", "--audience=etcd").strip();
+        String forKubernetes = kubectl("create", "token", "web").strip();
+        try (Server member = trustingApiServer(Files.writeString(directory.resolve("member.token"), own))) {
+            member.awaitLine("fetched the keys of an OIDC issuer");
+            // Tokens are verified without the issuer.
+            apiServer.destroyForcibly().waitFor();
+            assertThat(member.print("--user=web:" + web, "put", "/web/k", "v")).isEqualTo("OK\n");
+            assertThat(member.tryPrint("--user=web:" + web, "get", "/other")).contains("permission denied");
+            assertThat(member.tryPrint("--user=web:" + forKubernetes, "get", "/web/k"))
+                    .contains("authentication failed");
         }
     }
 

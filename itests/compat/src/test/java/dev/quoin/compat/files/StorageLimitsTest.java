@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
@@ -124,13 +125,13 @@ class StorageLimitsTest {
         Files.createDirectories(wal.resolve("lost+found"));
         String[] flags = {"--max-request-bytes=" + 10 * MIB, "--wal-dir=" + wal};
         ByteString value = random(9 * MIB);
-        try (Server server = Server.start(Server.Kind.QUOIN, data, flags);
+        try (Server server = Embedded.start(Server.Kind.QUOIN, data, flags);
                 Client client = new Client(server)) {
             put(client, value);
             client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
             server.stop();
         }
-        try (Server server = Server.start(Server.Kind.QUOIN, data, flags);
+        try (Server server = Embedded.start(Server.Kind.QUOIN, data, flags);
                 Client client = new Client(server)) {
             assertThat(get(client).getKvs(0).getValue()).isEqualTo(value);
             assertThat(server.log()).doesNotContain("rebuild");

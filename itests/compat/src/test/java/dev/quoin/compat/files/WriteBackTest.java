@@ -2,6 +2,7 @@ package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.compat.State;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.EtcdLevel;
@@ -29,7 +30,7 @@ class WriteBackTest {
     void etcdGoesOn(String backend, int snapshotCount) throws IOException {
         Path data = directory.resolve("data");
         State before;
-        try (Server quoin = Server.start(
+        try (Server quoin = Embedded.start(
                         Server.Kind.QUOIN, data, "--storage-backend=" + backend, "--snapshot-count=" + snapshotCount);
                 Client client = new Client(quoin)) {
             Workload.write(client);
@@ -78,20 +79,20 @@ class WriteBackTest {
             etcd.stop();
         }
         String[] raised = {"--compatibility-level=3.5"};
-        try (Server quoin = Server.start(Server.Kind.QUOIN, data, raised)) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, data, raised)) {
             quoin.awaitAnswer("/version", "\"etcdcluster\":\"3.5.0\"");
             quoin.stop();
         }
         Output refused = Etcdutl.writeBack(data, "3.4");
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.text()).contains("the cluster version is 3.5, which etcd 3.4 does not support");
-        try (Server quoin = Server.start(Server.Kind.QUOIN, data, raised)) {
+        try (Server quoin = Embedded.start(Server.Kind.QUOIN, data, raised)) {
             assertThat(State.above(quoin, 0)).isEqualTo(before);
         }
     }
 
     private static State goOn(Server.Kind kind, Path data, String... options) throws IOException {
-        try (Server server = Server.start(kind, data, options)) {
+        try (Server server = Embedded.start(kind, data, options)) {
             State state = State.above(server, 0);
             server.stop();
             return state;

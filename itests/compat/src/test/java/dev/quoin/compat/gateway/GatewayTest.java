@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
@@ -42,7 +43,7 @@ class GatewayTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
 
-        server = Server.startEmbedded(Server.Kind.QUOIN, directory.resolve("data"));
+        server = Embedded.start(Server.Kind.QUOIN, directory.resolve("data"));
         web = new GatewayClient(server.endpoint());
     }
 

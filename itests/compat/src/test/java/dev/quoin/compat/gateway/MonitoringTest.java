@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.UnknownFieldSet;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import io.grpc.MethodDescriptor;
@@ -125,7 +126,7 @@ class MonitoringTest {
     void defragmentsAtStartWithoutGatewayOrProfiles(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         String threshold = "--bootstrap-defrag-threshold-megabytes=2";
-        try (Server first = Server.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--storage-backend=mvstore")) {
+        try (Server first = Embedded.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--storage-backend=mvstore")) {
             GatewayClient client = new GatewayClient(first.endpoint());
             for (int i = 0; i < 8; i++) {
                 client.ok("/v3/kv/put", json("{'key':%s,'value':%s}", "a", "x".repeat(1_000_000)));
@@ -135,7 +136,7 @@ class MonitoringTest {
             assertThat(first.stop()).isZero();
             assertThat(first.log()).contains("Skipping defragmentation");
         }
-        try (Server second = Server.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--enable-grpc-gateway=false")) {
+        try (Server second = Embedded.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--enable-grpc-gateway=false")) {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(second.log()).contains("finished defragmenting at start"));
             assertThat(second.etcdctl("get", "a").text()).isEqualTo("a\nkept\n");

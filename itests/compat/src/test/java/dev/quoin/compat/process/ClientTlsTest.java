@@ -53,14 +53,17 @@ class ClientTlsTest {
     @ParameterizedTest
     @EnumSource(Kind.class)
     @Tag("long")
-    void showsItsCertificate(Kind kind) throws Exception {
-        try (Server secure = start(kind)) {
+    void showsItsCertificateAndAllowsTheCipherSuitesItIsTold(Kind kind) throws Exception {
+        // Without this one Go does not speak HTTP/2.
+        try (Server secure = start(kind, "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")) {
             assertThat(admitsEtcdctl(secure, "--cacert", authority.certificate()))
                     .isTrue();
             assertThat(curlWith(secure, "--cacert", authority.certificate())).isZero();
             assertThat(curlWith(secure)).isEqualTo(UNKNOWN_AUTHORITY);
             assertThat(refusesEtcdctl(secure, "--cacert", stranger.certificate()))
                     .isTrue();
+            assertThat(oldCurl(secure, "ECDHE-ECDSA-AES128-GCM-SHA256")).isZero();
+            assertThat(oldCurl(secure, "ECDHE-ECDSA-AES256-GCM-SHA384")).isEqualTo(NO_TLS);
         }
     }
 
@@ -81,35 +84,22 @@ class ClientTlsTest {
     @ParameterizedTest
     @EnumSource(Kind.class)
     @Tag("long")
-    void refusesARevokedCertificate(Kind kind) throws Exception {
-        Issued revoked = authority.issue("revoked", LOOPBACK);
-        try (Server secure = start(
-                kind,
-                "--client-cert-auth",
-                "--trusted-ca-file=" + authority.certificate(),
-                "--client-crl-file=" + authority.revoke(revoked))) {
-            assertThat(admits(secure, client)).isTrue();
-            assertThat(refuses(secure, revoked)).isTrue();
-            assertThat(curl(secure, client)).isZero();
-            assertThat(curl(secure, revoked)).isNotZero();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    @Tag("long")
-    void admitsTheHostNameItIsToldAlone(Kind kind) throws Exception {
+    void refusesARevokedCertificateAndAnotherHostName(Kind kind) throws Exception {
         String[] hosts = {"wanted.example", "127.0.0.1"};
         Issued wanted = authority.issue("wanted", hosts);
+        Issued revoked = authority.issue("revoked", hosts);
         try (Server secure = start(
                 kind,
                 "--client-cert-auth",
                 "--trusted-ca-file=" + authority.certificate(),
+                "--client-crl-file=" + authority.revoke(revoked),
                 "--client-cert-allowed-hostname=wanted.example")) {
             assertThat(admits(secure, wanted)).isTrue();
-            assertThat(refuses(secure, client)).isTrue();
             assertThat(curl(secure, wanted)).isZero();
-            assertThat(curl(secure, client)).isNotZero();
+            for (Issued refused : List.of(revoked, client)) {
+                assertThat(refuses(secure, refused)).as("%s", refused).isTrue();
+                assertThat(curl(secure, refused)).as("%s", refused).isNotZero();
+            }
         }
     }
 
@@ -124,17 +114,6 @@ class ClientTlsTest {
             assertThat(curlWith(secure)).isEqualTo(UNKNOWN_AUTHORITY);
             assertThat(admitsEtcdctl(secure, "--insecure-skip-tls-verify", "--insecure-transport=false"))
                     .isTrue();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    @Tag("long")
-    void allowsTheCipherSuitesItIsTold(Kind kind) throws Exception {
-        // Without this one Go does not speak HTTP/2.
-        try (Server secure = start(kind, "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")) {
-            assertThat(oldCurl(secure, "ECDHE-ECDSA-AES128-GCM-SHA256")).isZero();
-            assertThat(oldCurl(secure, "ECDHE-ECDSA-AES256-GCM-SHA384")).isEqualTo(NO_TLS);
         }
     }
 
@@ -200,7 +179,7 @@ class ClientTlsTest {
     }
 
     private static Server member(Kind kind, Path data) {
-        return Server.of(kind, data).embedded().at(Release.INSTALLED).clientTls();
+        return Server.of(kind, data).alwaysEmbedded().at(Release.INSTALLED).clientTls();
     }
 
     /** Whether {@code etcdctl} with these options puts a key; it may take its time. */

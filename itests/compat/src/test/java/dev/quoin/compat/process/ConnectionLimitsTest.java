@@ -3,6 +3,7 @@ package dev.quoin.compat.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.RawHttp2;
@@ -65,9 +66,11 @@ class ConnectionLimitsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void letsAClientPingAsOftenAsItMay(Kind kind) throws Exception {
-        try (Server server = start(kind, "--grpc-keepalive-min-time=10ms");
+    void tellsHowManyStreamsItTakesAndLetsAClientPingAsOftenAsItMay(Kind kind) throws Exception {
+        try (Server server = start(kind, "--max-concurrent-streams=7", "--grpc-keepalive-min-time=10ms");
                 RawHttp2 client = new RawHttp2(server.clientPort(), PATIENCE_MILLIS)) {
+            Frame settings = client.await(RawHttp2.SETTINGS).orElseThrow();
+            assertThat(settings.setting(MAX_CONCURRENT_STREAMS)).isEqualTo(7);
             client.watch();
             for (int i = 0; i < PINGS; i++) {
                 // The pace is what is tested.
@@ -99,16 +102,6 @@ class ConnectionLimitsTest {
             while (last.isPresent()) {
                 last = dead.read();
             }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void tellsHowManyStreamsItTakes(Kind kind) throws IOException {
-        try (Server server = start(kind, "--max-concurrent-streams=7");
-                RawHttp2 client = new RawHttp2(server.clientPort(), PATIENCE_MILLIS)) {
-            Frame settings = client.await(RawHttp2.SETTINGS).orElseThrow();
-            assertThat(settings.setting(MAX_CONCURRENT_STREAMS)).isEqualTo(7);
         }
     }
 
@@ -213,7 +206,7 @@ class ConnectionLimitsTest {
     }
 
     private Server start(Kind kind, String... options) throws IOException {
-        return Server.start(kind, directory.resolve("data"), options);
+        return Embedded.start(kind, directory.resolve("data"), options);
     }
 
     private static Frame pingUntilSentAway(RawHttp2 client) throws IOException {

@@ -27,6 +27,7 @@ final class ConsoleTlsTest {
         TestCertificate root = TestCertificate.authority("root").selfSigned();
         TestCertificate own = TestCertificate.leaf().by(root);
         try (Server server = Server.of(Kind.QUOIN, directory.resolve("data"))
+                .alwaysEmbedded()
                 .at(Release.INSTALLED)
                 .clientTls()
                 .flags(

@@ -2,6 +2,7 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdctl;
@@ -33,9 +34,10 @@ class DatabaseHashTest {
     @Test
     void isThatOfARealEtcdWithTheSameContent() throws Exception {
         Path snapshot = directory.resolve("snapshot.db");
-        try (Server etcd = Server.start(Kind.ETCD, directory.resolve("source"))) {
+        try (Server etcd = Server.start(Kind.ETCD, directory.resolve("source"));
+                Client client = new Client(etcd)) {
             for (int i = 0; i < KEYS; i++) {
-                assertThat(etcd.etcdctl("put", "k" + i % 50, "v" + i).status()).isZero();
+                client.put("k" + i % 50, "v" + i);
             }
             assertThat(etcd.etcdctl("lease", "grant", "7200").status()).isZero();
             assertThat(etcd.etcdctl("del", "k1", "k3").status()).isZero();
@@ -59,7 +61,7 @@ class DatabaseHashTest {
                 "--name=m",
                 "--initial-cluster=m=" + peer,
                 "--initial-advertise-peer-urls=" + peer);
-        try (Server server = Server.start(
+        try (Server server = Embedded.start(
                         kind,
                         data,
                         "--initial-cluster=m=" + peer,

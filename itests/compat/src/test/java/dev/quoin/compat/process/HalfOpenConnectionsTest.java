@@ -42,7 +42,7 @@ class HalfOpenConnectionsTest {
         int tlsPort = Ports.free();
         int plainRelay = Ports.free();
         int tlsRelay = Ports.free();
-        try (Server server = Server.of(kind, directory.resolve("data"))) {
+        try (Server server = Server.of(kind, directory.resolve("data")).alwaysEmbedded()) {
             server.at(Collections.max(Release.tested(), Comparator.comparing(Release::toString)))
                     .flags("--auto-tls", "--listen-client-urls=" + server.endpoint() + ",https://127.0.0.1:" + tlsPort)
                     .start();

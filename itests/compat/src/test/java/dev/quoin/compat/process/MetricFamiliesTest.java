@@ -2,6 +2,7 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
@@ -67,7 +68,7 @@ class MetricFamiliesTest {
 
     /** Each family's type, after a put; a family without a line of help fails. */
     private Map<String, String> families(Kind kind, Release release) throws IOException, InterruptedException {
-        try (Server server = Server.startEmbedded(kind, release, directory.resolve(kind.name()))) {
+        try (Server server = Embedded.start(kind, release, directory.resolve(kind.name()))) {
             server.etcdctl("put", "k", "v");
             server.etcdctl("get", "k");
             server.awaitAnswer("/readyz", "");

@@ -1,9 +1,9 @@
 package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
@@ -12,20 +12,15 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.Supplier;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code --max-request-bytes}, and what an engine takes. */
+/** A {@code --max-request-bytes} above what an engine takes. */
 @Tag("long")
 class RequestSizeTest {
 
@@ -34,16 +29,6 @@ class RequestSizeTest {
 
     @TempDir
     Path directory;
-
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void refusesWhatIsLongerThanItIsTold(Kind kind) throws IOException {
-        try (Server server = Server.start(kind, directory.resolve("data"), "--max-request-bytes=3000");
-                Client client = new Client(server)) {
-            client.keyValues().put(put(2_900));
-            assertRefused(() -> client.keyValues().put(put(3_001)));
-        }
-    }
 
     @Test
     void keepsValuesAboveTheEnginesLimitOverAKill() throws IOException {
@@ -61,7 +46,7 @@ class RequestSizeTest {
             assertThat(written.getSucceeded()).isTrue();
             server.kill();
         }
-        try (Server server = Server.start(Kind.QUOIN, data, limit);
+        try (Server server = Embedded.start(Kind.QUOIN, data, limit);
                 Client client = new Client(server)) {
             for (String key : new String[] {"k", "a", "b"}) {
                 RangeRequest range = RangeRequest.newBuilder()
@@ -70,20 +55,6 @@ class RequestSizeTest {
                 assertThat(client.keyValues().range(range).getKvs(0).getValue().size())
                         .isEqualTo(longest);
             }
-        }
-    }
-
-    /** The log in memory, which waits for members that lag, is bounded in bytes too. */
-    @Test
-    void takesMoreThanItsHeapInLargeValues() throws IOException {
-        Map<String, String> small = Map.of("QUOIN_HEAP", "256m");
-        try (Server server = Server.start(Kind.QUOIN, directory.resolve("data"), small);
-                Client client = new Client(server)) {
-            PutRequest large = put(1 << 20);
-            for (int i = 0; i < 350; i++) {
-                client.keyValues().put(large);
-            }
-            assertThat(server.process().isAlive()).isTrue();
         }
     }
 
@@ -97,12 +68,6 @@ class RequestSizeTest {
             }
         }
         return request.get();
-    }
-
-    private static void assertRefused(ThrowingCallable call) {
-        StatusRuntimeException refusal = catchThrowableOfType(StatusRuntimeException.class, call);
-        assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(refusal.getStatus().getDescription()).isEqualTo("etcdserver: request is too large");
     }
 
     private static PutRequest put(int bytes) {

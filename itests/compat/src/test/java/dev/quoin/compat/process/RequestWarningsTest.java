@@ -2,6 +2,7 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
@@ -22,7 +23,7 @@ class RequestWarningsTest {
     @ParameterizedTest
     @EnumSource(Kind.class)
     void warnsOfARequestThatCannotBeApplied(Kind kind) throws IOException {
-        try (Server server = Server.start(kind, directory.resolve("data"))) {
+        try (Server server = Embedded.start(kind, directory.resolve("data"))) {
             server.etcdctl("put", "k", "secret", "--lease=4d2");
             assertThat(server.log().lines().filter(line -> line.contains("failed to apply request")))
                     .singleElement()
@@ -37,7 +38,7 @@ class RequestWarningsTest {
     @EnumSource(Kind.class)
     void warnsOfARequestThatTakesLongToApply(Kind kind) throws IOException {
         try (Server server =
-                Server.start(kind, directory.resolve("data"), "--experimental-warning-apply-duration=1ns")) {
+                Embedded.start(kind, directory.resolve("data"), "--experimental-warning-apply-duration=1ns")) {
             server.etcdctl("put", "k", "secret");
             assertThat(server.log().lines().filter(line -> line.contains("value_size:6")))
                     .singleElement()
@@ -50,7 +51,7 @@ class RequestWarningsTest {
     /** Flags of etcd 3.5 and 3.6. */
     @Test
     void warnsOfAWholeRequestThatTakesLong() throws IOException {
-        try (Server server = Server.start(
+        try (Server server = Embedded.start(
                 Kind.QUOIN,
                 directory.resolve("data"),
                 "--compatibility-level=3.6",
@@ -67,25 +68,22 @@ class RequestWarningsTest {
 
     @Test
     void isSilentOfThatAt34() throws IOException {
-        try (Server server = Server.start(
+        try (Server server = Embedded.start(
                 Kind.QUOIN, directory.resolve("data"), "--experimental-warning-unary-request-duration=1ns")) {
             server.etcdctl("put", "k", "v");
             assertThat(server.log()).doesNotContain("request stats");
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Kind.class)
-    void servesWithoutWaitingForTheDisk(Kind kind) throws IOException {
+    @Test
+    void servesWithoutWaitingForTheDisk() throws IOException {
         Path data = directory.resolve("data");
-        try (Server server = Server.start(kind, data, "--unsafe-no-fsync")) {
+        try (Server server = Server.start(Kind.QUOIN, data, "--unsafe-no-fsync")) {
             server.etcdctl("put", "k", "v");
-            if (kind == Kind.QUOIN) {
-                assertThat(server.log()).contains("--unsafe-no-fsync: nothing is synced to the disk");
-            }
+            assertThat(server.log()).contains("--unsafe-no-fsync: nothing is synced to the disk");
             server.kill();
         }
-        try (Server server = Server.start(kind, data, "--unsafe-no-fsync")) {
+        try (Server server = Embedded.start(Kind.QUOIN, data, "--unsafe-no-fsync")) {
             assertThat(server.etcdctl("get", "k").text()).isEqualTo("k\nv\n");
         }
     }

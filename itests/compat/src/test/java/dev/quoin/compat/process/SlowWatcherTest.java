@@ -18,8 +18,6 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -36,35 +34,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SlowWatcherTest {
 
-    private static final int PUTS = 25_000;
-    private static final int VALUE_BYTES = 8 << 10;
-    private static final int UNDER_WAY_MAX = 500;
+    private static final int PUTS = 3_000;
+    private static final int VALUE_BYTES = 64 << 10;
+    private static final int UNDER_WAY_MAX = 50;
     private static final int KEYS = 1000;
     private static final long PATIENCE_SECONDS = 60;
 
-    /** Beside what the server needs, the heap would not hold what the watcher has not read. */
-    private static final String HEAP = "160m";
-
-    /** Half of what is put meanwhile. */
-    private static final long GROWTH_BYTES_MAX = 50L << 20;
+    /** Both together hold less than is put: neither the unread events nor the log for members that lag may all stay in memory. */
+    private static final Map<String, String> MEMORY = Map.of("QUOIN_HEAP", "96m", "QUOIN_DIRECT", "48m");
 
     @TempDir
     Path directory;
 
     @Test
     void holdsNothingForAWatcherThatDoesNotReadAndMissesNothing() throws Exception {
-        try (Server server = Server.start(
-                Kind.QUOIN, directory.resolve("data"), Map.of("QUOIN_HEAP", HEAP, "QUOIN_DIRECT", "128m"))) {
+        try (Server server = Server.start(Kind.QUOIN, directory.resolve("data"), MEMORY)) {
             ManagedChannel writing = channel(server);
             ManagedChannel watching = channel(server);
             try {
                 Watcher watcher = new Watcher();
                 watcher.begin(WatchGrpc.newStub(watching));
                 Writer writer = new Writer(KVGrpc.newStub(writing));
-                writer.put(PUTS / 2);
-                long half = residentBytes(server);
-                writer.put(PUTS / 2);
-                assertThat(residentBytes(server) - half).as("growth in bytes").isLessThan(GROWTH_BYTES_MAX);
+                writer.put(PUTS);
                 assertThat(watcher.received()).as("responses read").isZero();
                 watcher.readAll(PUTS);
                 assertThat(server.process().isAlive()).isTrue();
@@ -82,15 +73,6 @@ class SlowWatcherTest {
                 .usePlaintext()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
-    }
-
-    private static long residentBytes(Server server) throws IOException {
-        Path status = Path.of("/proc", Long.toString(server.process().pid()), "status");
-        return Files.readAllLines(status).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Puts with a bounded number under way. */

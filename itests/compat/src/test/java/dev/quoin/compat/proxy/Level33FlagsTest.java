@@ -9,7 +9,6 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.tls.Authority;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,17 +105,21 @@ final class Level33FlagsTest {
     void theWalIsInItsDirectoryAndSnapshotsAreFrequent() {
         assertThat(shared.resolve("separate")).isDirectoryContaining("glob:**.wal");
         assertThat(shared.resolve("m.etcd/member/wal")).doesNotExist();
+        writeUntilFiveSnapshots();
+    }
+
+    private static void writeUntilFiveSnapshots() {
         await().atMost(Duration.ofMinutes(2)).until(() -> {
             Http.send("PUT", member.endpoint() + "/v2/keys/k", "value=v");
             return member.log().split("saved snapshot", -1).length > 5;
         });
-        if (Seeds.full()) {
-            oldSnapshotsArePurged();
-        }
     }
 
     /** As in etcd, files are purged every 30 s. */
-    private static void oldSnapshotsArePurged() {
+    @Test
+    @Tag("long")
+    void oldSnapshotsArePurged() {
+        writeUntilFiveSnapshots();
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
             try (Stream<Path> files = Files.list(shared.resolve("m.etcd/member/snap"))) {
                 // The snapshot of the last checkpoint is kept too.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.proxy.CommandLines;
 import dev.quoin.itests.support.Release;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The scripts through {@code grpc-proxy}, in front of etcd. Each answer must be the member's own, or else the one that
@@ -22,13 +23,24 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class ProxySessionTest {
     static List<String> scripts() {
-        String fallback = Seeds.full() ? "kv,txn,watch,lease,lock" : "kv,watch";
-        return List.of(System.getProperty("scripts", fallback).split(","));
+
+        return List.of(System.getProperty("scripts", "kv,watch").split(","));
     }
 
     @ParameterizedTest
     @MethodSource("scripts")
     void answersAsTheMemberOrEtcdsProxyDoes(String name, @TempDir Path directory) throws Exception {
+        compare(name, directory);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"txn", "lease", "lock"})
+    @Tag("long")
+    void answersTransactionsLeasesAndLocksLikewise(String name, @TempDir Path directory) throws Exception {
+        compare(name, directory);
+    }
+
+    private static void compare(String name, Path directory) throws Exception {
         Script script = Script.read(name, Release.INSTALLED);
         FutureTask<List<String>> member = new FutureTask<>(() -> hold(script, directory.resolve("member"), null));
         new Thread(member, "member").start();

@@ -2,6 +2,7 @@ package dev.quoin.compat.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.PlainBuild;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
@@ -104,8 +105,8 @@ class SessionTest {
     }
 
     private static List<String> hold(Script script, Server.Kind kind, Release release, Path data) throws Exception {
-        try (Server server = Server.startEmbedded(
-                        kind, release, data, script.options().toArray(String[]::new));
+        try (Server server =
+                        Embedded.start(kind, release, data, script.options().toArray(String[]::new));
                 Session session = new Session(server)) {
             List<String> answers = session.take(script.steps());
             write(script, kind.name().toLowerCase(Locale.ROOT) + "-" + release, answers);

@@ -43,7 +43,7 @@ final class Pair implements AutoCloseable {
         boolean onV3 = String.join(" ", options).contains("v2v3");
         Server real = Server.launch(Kind.ETCD, release, directory.resolve("etcd"), Map.of(), options);
         Server ours = Server.of(Kind.QUOIN, directory.resolve("quoin"))
-                .embedded()
+                .alwaysEmbedded()
                 .at(release)
                 .launch(options);
         try {

@@ -2,6 +2,7 @@ package dev.quoin.compat.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Embedded;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
@@ -50,7 +51,7 @@ class V2BackupTest {
     }
 
     private static String lastValue(Kind kind, Path backup) throws Exception {
-        try (Server server = Server.start(kind, backup, "--enable-v2", "--force-new-cluster")) {
+        try (Server server = Embedded.start(kind, backup, "--enable-v2", "--force-new-cluster")) {
             return V2Client.of(server).get("/v2/keys/last?quorum=true").body();
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.itests.support.tls.Authority;
@@ -48,7 +47,7 @@ class V2OperationTest {
                 Kind.QUOIN,
                 data,
                 // The heap sets the limit on connections.
-                Map.of("QUOIN_HEAP", Seeds.full() ? "1g" : "400m"),
+                Map.of("QUOIN_HEAP", "400m"),
                 "--enable-v2",
                 "--v2-quota-bytes=3000000",
                 "--listen-client-urls=" + plainUrl + "," + TLS_URL,
@@ -91,7 +90,7 @@ class V2OperationTest {
 
     @Test
     void waitingClientsHoldNoThreadAndAreForgottenWhenTheyLeave() throws IOException {
-        int count = Seeds.full() ? 10_000 : 600;
+        int count = 600;
         long before = threads();
         List<Call> waiting = new ArrayList<>();
         try {

@@ -56,7 +56,7 @@ class V2ReleasesTest {
         try (Cluster cluster = Cluster.of(
                         directory,
                         List.of(Kind.ETCD, Kind.QUOIN),
-                        member -> member.embedded().at(release).flags("--enable-v2"))
+                        member -> member.alwaysEmbedded().at(release).flags("--enable-v2"))
                 .start()) {
             Server first = cluster.member(0);
             V2Client etcd = V2Client.of(first);
