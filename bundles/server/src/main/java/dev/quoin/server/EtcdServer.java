@@ -404,6 +404,12 @@ final class EtcdServer implements AutoCloseable {
         return new IndexSaver(kept, state.current()::get, integrity::suspect, threads, dependencies.clock());
     }
 
+    private void reopenKeyValues(MemberDependencies dependencies) throws IOException {
+        services.leases().demote();
+        quota.makeRoomForAnotherIndex();
+        state.reopenKeyValues(dependencies, new LevelSettings(options, level));
+    }
+
     private EntryApplier applier(MemberDependencies dependencies, Booted booted, TxnApplier txns, SlowRequests slow)
             throws IOException {
         RequestApplier requestApplier = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
@@ -422,7 +428,8 @@ final class EtcdServer implements AutoCloseable {
                     quota.makeRoomForAnotherIndex();
                     peers.restore(snapshot, consensus.snapshots(), consensus.loop());
                     integrity.scanSoon();
-                });
+                },
+                () -> reopenKeyValues(dependencies));
         return new EntryApplier(
                 applied,
                 dependencies.rafts(),

@@ -1,9 +1,6 @@
 package dev.quoin.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.metrics.Meters;
@@ -14,7 +11,6 @@ import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.common.datadir.RestartRevision;
-import dev.quoin.common.datadir.StoreSchema;
 import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
@@ -35,6 +31,7 @@ import dev.quoin.server.config.MembershipFiles.AcceptedForce;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Fork;
 import dev.quoin.server.membership.NoPeers;
+import dev.quoin.server.membership.RevisionRaise;
 import dev.quoin.server.raft.Applier;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
@@ -48,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Completes a force whose removals are in the log: raises the revision as a restore does, because the lost members may have given out later
  * ones.
  *
- * <p>No entry can raise a revision. So the whole log is applied first, and the raised state becomes a snapshot at the index after its end, like
+ * <p>The revision is raised before the member runs. So the whole log is applied first, and the raised state becomes a snapshot at the index after its end, like
  * one from a leader. A member that joins gets that snapshot, and no replay can pass the index, which has no entry. The file {@code forced} is
  * deleted last, and the next start repeats every step while it exists.
  */
@@ -132,7 +129,8 @@ final class ForcedStart {
                         booted.memberId(), new NoPeers(), options.cluster().maxLearners()),
                 snapshot -> {
                     throw new AssertionError("a member that is not running gets no snapshot");
-                });
+                },
+                () -> state.reopenKeyValues(dependencies, new LevelSettings(options, level)));
         StartupReplay replay = new StartupReplay();
         SlowRequests slow = new SlowRequests(
                 dependencies.clock(), Meters.NONE, options.limits().warningApplyMillis());
@@ -142,10 +140,8 @@ final class ForcedStart {
     }
 
     private static void raise(Booted booted, long revision) throws IOException {
-        byte[] key = RestartRevision.key(revision);
         StoreTxn txn = booted.store().begin();
-        txn.put(Bucket.KEY, key, new byte[0]);
-        txn.put(Bucket.META, StoreSchema.SCHEDULED_COMPACTION.getBytes(UTF_8), key);
+        RevisionRaise.write(txn, revision);
         txn.end();
         booted.store().commit(Durability.SYNCED);
     }

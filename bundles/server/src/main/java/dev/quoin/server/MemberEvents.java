@@ -211,6 +211,10 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             fatal("the cluster has data that this member's settings do not allow", e);
             return;
         }
+        services.cluster().whenRevisionDecided(this::serve);
+    }
+
+    private void serve() {
         services.kv().caughtUp(services.automatic().isFoundedFromList());
         ready = true;
         services.cluster().monitorVersion();

@@ -26,6 +26,7 @@ import dev.quoin.server.apply.Quota;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.bootstrap.StateChecks;
+import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.EtcdRelease;
@@ -115,6 +116,14 @@ record ReplicatedState(
 
     MvccStore keyValues() {
         return current.get().keyValues();
+    }
+
+    /** Opens the key-values anew, after an entry has raised their revision. */
+    void reopenKeyValues(MemberDependencies dependencies, LevelSettings settings) throws IOException {
+        current.reopenKeyValues(dependencies.keyValues(), settings.keyValues());
+        LOG.atInfo()
+                .addKeyValue("revision", keyValues().revision())
+                .log("raised the revision of the restored cluster and marked it as compacted, so that clients reload");
     }
 
     /**

@@ -99,7 +99,8 @@ class AppliedEntriesTest {
                             new AppliedHashes(() -> state.keyValues),
                             configuration,
                             new EntryApplier.PeerSide(1, new FakePeers(), 1),
-                            snapshot -> {}),
+                            snapshot -> {},
+                            () -> {}),
                     rafts,
                     change -> configuration,
                     new RequestApplier(

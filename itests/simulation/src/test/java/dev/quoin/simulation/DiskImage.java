@@ -83,8 +83,11 @@ record DiskImage(CrashableDisk platter, Pairs store) {
                 .max()
                 .orElse(0);
         byte[] raised = RestartRevision.key(
-                alone ? RestartRevision.alone(latest, clock.wallMillis()) : RestartRevision.agreed(latest));
+                alone ? RestartRevision.alone(latest, clock.wallMillis()) : RestartRevision.separately(latest));
         data.of(Bucket.KEY).put(raised, new byte[0]);
         data.of(Bucket.META).put(compaction, raised);
+        if (!alone) {
+            data.of(Bucket.META).put(StoreSchema.RESTORED_REVISION.getBytes(UTF_8), raised);
+        }
     }
 }

@@ -31,19 +31,23 @@ public final class RestartRevision {
     private RestartRevision() {}
 
     /**
-     * Returns the revision for a member that is alone, and so needs nobody's agreement.
+     * Returns the revision for a member that is alone, or that proposes one to the others.
      *
      * @param latest the revision of the data
      */
     public static long alone(long latest, long wallMillis) {
         long ofClock = (wallMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
         // Data that is ahead of the clock shows that the clock is behind, or that the cluster writes faster.
-        return ofClock > Math.max(latest, CLOCK_MIN) && ofClock <= MAX ? ofClock : agreed(latest);
+        return ofClock > Math.max(latest, CLOCK_MIN) && ofClock <= MAX ? ofClock : latest + STEP;
     }
 
-    /** Returns the revision for members that are restored separately. It depends on the data alone, so that all get the same. */
-    public static long agreed(long latest) {
-        return latest + STEP;
+    /**
+     * Returns the revision for members that are restored separately. It depends on the data alone, so that all get the same. They replace it at
+     * their first start, unless one of them is etcd. A revision that has come from the clock gets no {@link #STEP}, which could take it past
+     * the clock for hours.
+     */
+    public static long separately(long latest) {
+        return latest + (latest > CLOCK_MIN ? 1 : STEP);
     }
 
     /**

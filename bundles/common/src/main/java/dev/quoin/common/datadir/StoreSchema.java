@@ -15,5 +15,8 @@ public final class StoreSchema {
     /** The revision of the last compaction that has deleted all its records. */
     public static final String FINISHED_COMPACTION = "finishedCompactRev";
 
+    /** The revision at which members were restored separately, until they have agreed on a higher one. etcd ignores this key. */
+    public static final String RESTORED_REVISION = "quoinRestoredRevision";
+
     private StoreSchema() {}
 }

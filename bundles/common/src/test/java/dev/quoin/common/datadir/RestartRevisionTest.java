@@ -25,6 +25,13 @@ class RestartRevisionTest {
         assertThat(RestartRevision.alone(ahead, NOW)).isEqualTo(ahead + RestartRevision.STEP);
     }
 
+    @Test
+    void membersThatAreRestoredSeparatelyStayBehindTheClock() {
+        assertThat(RestartRevision.separately(7)).isEqualTo(1_000_000_007);
+        long restoredAgain = RestartRevision.separately(RestartRevision.alone(7, NOW) + 5);
+        assertThat(RestartRevision.alone(restoredAgain, NOW + 1_000)).isEqualTo(RestartRevision.alone(7, NOW + 1_000));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"1970-01-01T00:00:00Z", "2026-01-01T00:00:01Z", "2099-01-01T00:00:00Z"})
     void aClockThatCannotBeRightIsNotUsed(String time) {

@@ -20,6 +20,7 @@ import dev.quoin.rpc.membershippb.ClusterMemberAttrSetRequest;
 import dev.quoin.rpc.membershippb.DowngradeInfoSetRequest;
 import dev.quoin.server.membership.ConfChangeRules;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.RevisionRaise;
 import dev.quoin.server.raft.Applier;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class EntryApplier implements Applier {
 
     private final Supplier<StateStore> store;
     private final Restorer restorer;
+    private final Reopener reopener;
     private final Rafts rafts;
     private final ConsistentIndex consistentIndex;
     private final AppliedIndex appliedIndex;
@@ -57,6 +59,9 @@ public final class EntryApplier implements Applier {
     private final SlowRequests slow;
     private final List<Runnable> answers = new ArrayList<>();
     private long begun = NO_TERM;
+
+    /** Whether the last entry has raised the revision, which ends its group. */
+    private boolean raised;
 
     /** Whether the tree's members have been copied to the database, which waits until both are at the same entry. */
     private boolean membersAligned;
@@ -88,6 +93,12 @@ public final class EntryApplier implements Applier {
         void restore(Snapshot snapshot) throws IOException;
     }
 
+    /** Opens the key-values anew, because a {@link RevisionRaise} has changed their records. The new lessor is not promoted. */
+    @FunctionalInterface
+    public interface Reopener {
+        void reopen() throws IOException;
+    }
+
     /** What the applier works on. */
     public record State(
             Supplier<StateStore> store,
@@ -98,7 +109,8 @@ public final class EntryApplier implements Applier {
             AppliedHashes hashes,
             ConfState confState,
             PeerSide peers,
-            Restorer restorer) {}
+            Restorer restorer,
+            Reopener reopener) {}
 
     /**
      * What membership changes need beside the state.
@@ -120,6 +132,7 @@ public final class EntryApplier implements Applier {
             throws IOException {
         this.store = state.store();
         this.restorer = state.restorer();
+        this.reopener = state.reopener();
         this.rafts = rafts;
         this.consistentIndex = state.consistentIndex();
         this.appliedIndex = state.appliedIndex();
@@ -145,9 +158,7 @@ public final class EntryApplier implements Applier {
     public void apply(List<Entry> entries) throws IOException, UnknownEntryException {
         int from = 0;
         while (from < entries.size()) {
-            int to = groupEnd(entries, from);
-            applyGroup(entries, from, to);
-            from = to;
+            from = applyGroup(entries, from, groupEnd(entries, from));
         }
         Entry last = entries.get(entries.size() - 1);
         events.applied(last.index(), last.term(), confChanges.confState());
@@ -174,8 +185,9 @@ public final class EntryApplier implements Applier {
         return to;
     }
 
-    private void applyGroup(List<Entry> entries, int from, int to) throws IOException, UnknownEntryException {
-        Entry last = entries.get(to - 1);
+    /** Returns the position of the first entry that is left. */
+    private int applyGroup(List<Entry> entries, int from, int to) throws IOException, UnknownEntryException {
+        int next = from;
         Entry completed = null;
         Throwable failure = null;
         StoreTxn txn = store.get().begin();
@@ -185,8 +197,8 @@ public final class EntryApplier implements Applier {
                 membersAligned = true;
                 membership.align(txn);
             }
-            for (int i = from; i < to; i++) {
-                Entry entry = entries.get(i);
+            while (next < to && !raised) {
+                Entry entry = entries.get(next++);
                 applyEntry(txn, entry);
                 completed = entry;
                 // Up to the consistent index the store is ahead of the entry, so its hash is not the entry's.
@@ -200,6 +212,14 @@ public final class EntryApplier implements Applier {
         } finally {
             end(txn, completed, failure);
         }
+        Entry last = entries.get(next - 1);
+        if (raised) {
+            raised = false;
+            reopener.reopen();
+            membership.versions().requestSnapshot();
+            // This promotes the new lessor of the term's leader.
+            begun = last.term();
+        }
         if (begun != NO_TERM) {
             events.termBegan(begun);
             begun = NO_TERM;
@@ -209,6 +229,7 @@ public final class EntryApplier implements Applier {
             answers.get(i).run();
         }
         answers.clear();
+        return next;
     }
 
     /**
@@ -266,6 +287,11 @@ public final class EntryApplier implements Applier {
             return;
         }
         if (stored || (!awaited && request.hasRange())) {
+            return;
+        }
+        if (RevisionRaise.isEntry(request)) {
+            raised = requests.raise(txn, request);
+            answers.add(() -> proposed.answer(id, Outcome.NOTHING));
             return;
         }
         Outcome ofAuth = requests.applyAuth(txn, request, entry.index());

@@ -17,6 +17,7 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.server.access.policy.Authorizer;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.RevisionRaise;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
 import java.io.IOException;
@@ -32,17 +33,27 @@ public final class OfflineApplier implements AutoCloseable {
 
     private static final int COMPACTION_BATCH = 10_000;
 
+    /**
+     * The log does not record the member's options. With these a restored member loses nothing: its next compaction drops any tombstone kept
+     * here, and it raises a lease to its own minimum TTL. No hash depends on them.
+     */
+    private static final MvccOptions OPTIONS =
+            new MvccOptions(COMPACTION_BATCH, 0, LEASE_TTL_SECONDS_MIN, true, false, true);
+
     private final StateStore store;
-    private final MvccStore keyValues;
+    private final MvccStores stores;
     private final AuthStore auth;
     private final Membership membership;
     private final RequestApplier requests;
     private final V2Applier v2;
+    private MvccStore keyValues;
+    private boolean raised;
     private CompletionStage<Void> compacted = CompletableFuture.completedFuture(null);
 
     /** @param tree an empty one; it takes the cluster version */
     public OfflineApplier(StateStore store, MvccStores stores, AuthStores auths, V2Store tree) throws IOException {
         this.store = store;
+        this.stores = stores;
         membership = new Membership(() -> tree);
         String version =
                 VersionState.storedVersion(store).map(Version::toString).orElse("");
@@ -51,15 +62,13 @@ public final class OfflineApplier implements AutoCloseable {
         alarms.load(store);
         v2 = new V2Applier(() -> tree, membership);
         auth = auths.open(store, AuthOptions.DEFAULTS);
-        // The log does not record the member's options. With these a restored member loses nothing: its next compaction
-        // drops any tombstone kept here, and it raises a lease to its own minimum TTL. No hash depends on them.
-        keyValues = stores.open(store, new MvccOptions(COMPACTION_BATCH, 0, LEASE_TTL_SECONDS_MIN, true, false, true));
+        keyValues = stores.open(store, OPTIONS);
         Headers headers = new Headers(0, 0, () -> 0);
         TxnApplier txns =
                 new TxnApplier(this::keyValues, headers, () -> membership.appliesFrom(CompatibilityLevel.V3_7));
         // A quota changes no state by itself: the alarm that it raises is in the log.
         requests = new RequestApplier(this::keyValues, alarms, new Quota(-1, () -> false, () -> 0), headers, txns);
-        Authorizer authorizer = new Authorizer(auth, keyValues::lessor, false, membership::appliesFrom);
+        Authorizer authorizer = new Authorizer(auth, () -> keyValues.lessor(), false, membership::appliesFrom);
         requests.authorizeWith(new AuthApplier(authorizer, () -> headers.at(0)));
     }
 
@@ -79,7 +88,9 @@ public final class OfflineApplier implements AutoCloseable {
                 return InternalRaftRequest.getDefaultInstance();
             }
             InternalRaftRequest request = EntryApplier.parse(bytes);
-            if (!EntryApplier.applyMembership(membership, txn, request)
+            if (RevisionRaise.isEntry(request)) {
+                raised = requests.raise(txn, request);
+            } else if (!EntryApplier.applyMembership(membership, txn, request)
                     && !request.hasRange()
                     && requests.applyAuth(txn, request, index) == null) {
                 Outcome outcome = requests.apply(txn, request, false);
@@ -90,6 +101,18 @@ public final class OfflineApplier implements AutoCloseable {
             throw new IOException(
                     "cannot apply entry " + index + "; use the release of the cluster: " + e.getMessage(), e);
         }
+    }
+
+    /** Whether the last entry has raised the revision. The caller must then end its transaction, and call {@link #reopen}. */
+    public boolean mustReopen() {
+        return raised;
+    }
+
+    public void reopen() throws IOException {
+        raised = false;
+        compacted.toCompletableFuture().join();
+        keyValues.close();
+        keyValues = stores.open(store, OPTIONS);
     }
 
     /** The state after the last entry, which has this index, once its compactions are complete. Outside a transaction. */

@@ -27,6 +27,7 @@ import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.membership.RevisionRaise;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -74,6 +75,11 @@ public final class RequestApplier {
     @Nullable
     Outcome withheld(InternalRaftRequest request) {
         return auth == null ? null : auth.withheld(request);
+    }
+
+    /** See {@link RevisionRaise#apply}. */
+    boolean raise(StoreTxn txn, InternalRaftRequest request) {
+        return RevisionRaise.apply(txn, request, store.get());
     }
 
     /** Applies a request; one of an unknown kind stops the member. */

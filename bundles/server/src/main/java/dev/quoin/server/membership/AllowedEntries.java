@@ -33,7 +33,8 @@ public final class AllowedEntries {
             return true;
         }
         if (!request.getUnknownFields().asMap().isEmpty()) {
-            return false;
+            // No version stands for this entry. The member that proposes it has asked the others.
+            return RevisionRaise.isEntry(request);
         }
         if (request.hasClusterVersionSet() || request.hasClusterMemberAttrSet()) {
             return allowsMembershipAsV3();

@@ -12,21 +12,23 @@ import org.jspecify.annotations.Nullable;
  * Quoin refuses with status 400. etcd answers 404.
  *
  * @param release its release of Quoin as it has sent it, or {@code etcd}; no behaviour depends on it
+ * @param raisesRevision whether it applies a {@link RevisionRaise}
  */
-public record PeerSoftware(String release) {
+public record PeerSoftware(String release, boolean raisesRevision) {
     /** Release 1.5.0 reads this, and otherwise issues simple tokens in a form that etcd refuses. */
     private static final String PROTOCOL = "2";
 
-    static final PeerSoftware ETCD = new PeerSoftware("etcd");
+    static final PeerSoftware ETCD = new PeerSoftware("etcd", false);
 
     private static final String PROTOCOL_HEADER = "x-quoin-protocol";
     private static final String RELEASE_HEADER = "x-quoin-release";
+    private static final String RAISE_HEADER = "x-quoin-raises-revision";
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
 
     /** Returns the headers with which this member announces itself. */
     public static Map<String, String> ownHeaders() {
-        return Map.of(PROTOCOL_HEADER, PROTOCOL, RELEASE_HEADER, Releases.OWN);
+        return Map.of(PROTOCOL_HEADER, PROTOCOL, RELEASE_HEADER, Releases.OWN, RAISE_HEADER, "1");
     }
 
     /** The result is empty if the member does not answer, as while it starts or stops. */
@@ -38,7 +40,8 @@ public record PeerSoftware(String release) {
         if (response == null || response.status() != BAD_REQUEST) {
             return response != null && response.status() == NOT_FOUND ? Optional.of(ETCD) : Optional.empty();
         }
-        return Optional.ofNullable(response.headers().get(RELEASE_HEADER)).map(PeerSoftware::new);
+        return Optional.ofNullable(response.headers().get(RELEASE_HEADER))
+                .map(release -> new PeerSoftware(release, response.headers().containsKey(RAISE_HEADER)));
     }
 
     public boolean isEtcd() {

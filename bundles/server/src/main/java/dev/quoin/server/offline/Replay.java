@@ -36,6 +36,14 @@ public final class Replay implements AutoCloseable {
         return applier.apply(txn, index, data);
     }
 
+    public boolean mustReopen() {
+        return applier.mustReopen();
+    }
+
+    public void reopen() throws IOException {
+        applier.reopen();
+    }
+
     public BackendSnapshot pin(long index) throws IOException {
         return applier.pin(index);
     }

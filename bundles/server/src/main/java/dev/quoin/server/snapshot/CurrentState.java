@@ -1,8 +1,11 @@
 package dev.quoin.server.snapshot;
 
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.mvcc.MvccOptions;
+import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchStream;
+import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -43,6 +46,14 @@ public final class CurrentState {
                 new ResumingWatchStream(listener, () -> state.keyValues(), keepsTombstones, this::forget);
         streams.add(stream);
         return stream;
+    }
+
+    /** Opens the key-values anew, after their records have changed. The apply thread, between transactions. */
+    public void reopenKeyValues(MvccStores stores, MvccOptions options) throws IOException {
+        State former = state;
+        // First, so that two compactions never work on one store.
+        former.keyValues().close();
+        replace(new State(former.store(), former.tree(), stores.open(former.store(), options)));
     }
 
     /** Returns the old state, which its readers may still need. The apply thread, between transactions. */

@@ -1,5 +1,6 @@
 package dev.quoin.server.service.cluster;
 
+import dev.quoin.api.backend.BackendException;
 import dev.quoin.server.concurrent.MemberExecutors.Timer;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.MemberInquiry;
@@ -31,9 +32,11 @@ public final class ClusterModule {
     private final MemberPublisher publisher;
     private final ClusterVersions versions;
     private final Promotions promotions;
+    private final RestoredRevision restoredRevision;
 
     /** Builds the service; {@code allowed} tells whether this member can run with a given cluster version. */
-    public ClusterModule(MemberContext member, RequestPipeline pipeline, Predicate<Version> allowed) {
+    public ClusterModule(MemberContext member, RequestPipeline pipeline, Predicate<Version> allowed)
+            throws BackendException {
         this.member = member;
         this.pipeline = pipeline;
         MemberOptions options = member.options();
@@ -72,6 +75,7 @@ public final class ClusterModule {
         versions = new ClusterVersions(member.id(), membership, others, member.loop(), publisher, allowed);
         downgrades =
                 new Downgrades(membership.versions(), proposals, pipeline.reads(), pipeline.guard(), member::header);
+        restoredRevision = new RestoredRevision(member, pipeline);
     }
 
     /** Schedules the checks of the members' versions and of a downgrade, and the retry of a refused publication. */
@@ -91,6 +95,11 @@ public final class ClusterModule {
     /** Proposes this member's name and client URLs, and runs {@code published} when that entry has been applied. */
     public void publish(Runnable published) {
         publisher.publish(published);
+    }
+
+    /** See {@link RestoredRevision#whenDecided}. */
+    public void whenRevisionDecided(Runnable serve) {
+        restoredRevision.whenDecided(serve);
     }
 
     /** Checks whether the cluster version must change, without waiting for the periodic check. */

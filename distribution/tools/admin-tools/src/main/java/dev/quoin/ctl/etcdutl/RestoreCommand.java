@@ -96,8 +96,8 @@ final class RestoreCommand extends OfflineCommand {
             paramLabel = "N",
             description =
                     "Raise the revision by N; needs --mark-compacted. With neither option, the revision is raised and"
-                            + " marked as compacted: to one that follows from the clock for a cluster of one member, and"
-                            + " otherwise by " + RestartRevision.STEP + ". 0 keeps the revision and the history.")
+                            + " marked as compacted, to one that follows from the clock. Several members agree on it when"
+                            + " they start. 0 keeps the revision and the history.")
     private @Nullable Long bumpOption;
 
     @Option(
@@ -135,19 +135,21 @@ final class RestoreCommand extends OfflineCommand {
             member = source.copyAt(data, optional(walDirectory));
         }
         NewCluster cluster;
-        long latest;
         long revision;
         member.disk().delete(data.resolve(SCRATCH));
         try (StoredState state = open(file, source, member)) {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(source, file);
             try {
                 BackendSnapshot stored = new EditedDatabase(state.database());
-                latest = Schema.latestRevision(stored);
+                long latest = Schema.latestRevision(stored);
                 revision = raised(latest, bump, alone);
                 String chosen =
                         token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored, revision);
                 cluster = OfflineMember.newCluster(name, initialCluster, peerUrls, chosen);
                 EditedDatabase database = edit(state, latest, revision);
+                if (bump.isEmpty() && !alone) {
+                    database.putMeta(StoreSchema.RESTORED_REVISION, RestartRevision.key(revision));
+                }
                 RestoredDirectory.write(database, cluster, member, digest, progress());
             } catch (IOException | CommandException | RuntimeException e) {
                 // A wrong digest explains any other failure, and is what etcd reports.
@@ -161,12 +163,9 @@ final class RestoreCommand extends OfflineCommand {
                     + " and marked it as compacted, so that clients reload.");
         }
         if (bump.isEmpty() && !alone) {
-            long enough = Math.max(2 * RestartRevision.STEP, raised(latest, bump, true) - latest);
             err().println(
-                            "If the cluster was restored or forced since this snapshot was saved, clients have seen higher"
-                                    + " revisions. Then restore every member again, all with the same options --bump-revision="
-                                    + enough
-                                    + " --mark-compacted. Each restore prints another number, so give this one to all members.");
+                            "The members raise it again when they start, above all earlier revisions. If one of them will be etcd,"
+                                    + " they cannot: then restore all with the same --bump-revision and --mark-compacted.");
         }
         err().println("Restored " + file + " to " + data);
     }
@@ -188,7 +187,9 @@ final class RestoreCommand extends OfflineCommand {
 
     private static long raised(long latest, OptionalLong bump, boolean alone) throws CommandException {
         if (bump.isEmpty()) {
-            return alone ? RestartRevision.alone(latest, System.currentTimeMillis()) : RestartRevision.agreed(latest);
+            return alone
+                    ? RestartRevision.alone(latest, System.currentTimeMillis())
+                    : RestartRevision.separately(latest);
         }
         if (bump.getAsLong() > 0 && bump.getAsLong() > Schema.REVISION_MAX - latest) {
             throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX
@@ -255,6 +256,7 @@ final class RestoreCommand extends OfflineCommand {
     private EditedDatabase edit(StoredState state, long latest, long revision) throws IOException, CommandException {
         Databases.warnOfUnknownBuckets(state.database(), err()::println);
         EditedDatabase database = new EditedDatabase(state.database());
+        database.deleteMeta(StoreSchema.RESTORED_REVISION);
         if (revision > latest) {
             byte[] key = RestartRevision.key(revision);
             database.put(Bucket.KEY, key, new byte[0]);

@@ -55,6 +55,9 @@ public final class ReplayedDatabase implements BackendSnapshot {
                 } finally {
                     txn.end();
                 }
+                if (replay.mustReopen()) {
+                    replay.reopen();
+                }
             }
             return new ReplayedDatabase(
                     replay.pin(entries.get(entries.size() - 1).index()), resources);

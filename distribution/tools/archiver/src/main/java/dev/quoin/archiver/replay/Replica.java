@@ -93,6 +93,10 @@ public final class Replica implements AutoCloseable {
             txn = store.begin();
         }
         InternalRaftRequest request = applier.apply(txn, index, entry.getData());
+        if (applier.mustReopen()) {
+            endTxn();
+            applier.reopen();
+        }
         point = new Point(index, applier.keyValues().revision(), Math.max(point.time(), entry.getTime()));
         txnBytes += entry.getData().size();
         if (index % ENTRIES_PER_TXN == 0 || txnBytes > (1 << 20)) {
