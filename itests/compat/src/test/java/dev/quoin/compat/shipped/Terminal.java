@@ -5,6 +5,7 @@ import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +22,9 @@ final class Terminal implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("\\$\\{?(PORT_\\w+)");
     private static final Pattern EXPORT = Pattern.compile("export (\\w+)=.*");
     private static final int OUTPUT_CHARS_MAX = 2_000;
+
+    /** After this time a row counts as hung. {@code share-classes} needs over a minute of processor time, and shares two cores with other tests. */
+    private static final Duration ROW_TIME_MAX = Duration.ofMinutes(10);
 
     private final Installation installation;
     private final Path directory;
@@ -107,7 +111,7 @@ final class Terminal implements AutoCloseable {
     private void check(Row row, Program program, boolean succeeds, String expected) {
         int status;
         try {
-            status = program.awaitExit();
+            status = program.awaitExit(ROW_TIME_MAX);
         } finally {
             end(program);
         }

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -172,8 +173,12 @@ public class Program implements Closeable {
 
     /** Waits for the end, and returns the exit status. */
     public final int awaitExit() {
+        return awaitExit(Await.LIMIT);
+    }
+
+    public final int awaitExit(Duration limit) {
         try {
-            if (!process().waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process().waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError("the process does not end; " + tail());
             }
         } catch (InterruptedException e) {
