@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * file. The directory is copied while they stand still, unless an earlier copy is equal.
  *
  * <p>So a file is seen empty, and again when it is synced. The contents of temporary files do not make two copies differ. Nor do
- * those of the WAL and of an engine's directory, which have crash tests of their own.
+ * those of the WAL and of an engine's directory, which have crash tests of their own, nor the size of the store's
+ * reserve, which grows in the background.
  */
 final class KillPoints {
     /** The question marks are for the calls that some architectures lack. */
@@ -41,7 +42,8 @@ final class KillPoints {
 
     private static final Pattern STOPPED = Pattern.compile("(\\d+) +--- stopped by SIGSTOP");
     private static final Pattern IN_STORE = Pattern.compile("(.*/backend/[^/]+/).+");
-    private static final Pattern ONLY_BY_NAME = Pattern.compile(".*\\.(tmp|part|wal|synced)");
+    private static final Pattern ONLY_BY_NAME =
+            Pattern.compile(".*(\\.(tmp|part|wal|synced)|/tmp\\d+|/backend/reserve)");
     private static final long COMPARED_BYTES_MAX = 1 << 20;
 
     interface Command {

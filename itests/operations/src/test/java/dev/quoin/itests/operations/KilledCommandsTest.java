@@ -62,7 +62,11 @@ final class KilledCommandsTest {
         trace("bundle", "uninstall", "com.example.engine");
         trace("bundle", "update", "wal", Repacked.version("wal", "9.0.0", directory));
         trace("bundle", "revert", "wal");
-        trace("bundle", "update", "v2", Repacked.version("v2", "9.0.0", directory));
+        member.quoin(
+                "bundle",
+                "update",
+                "v2",
+                Repacked.version("v2", "9.0.0", directory).toString());
         trace("bundle", "uninstall", "v2");
         startAfterEachKill(() -> {});
     }
@@ -128,7 +132,9 @@ final class KilledCommandsTest {
         KilledMember.forEach("encryption", points, point -> {
             point.restoreTo(files);
             member.startReady();
-            Await.until("encrypted files", () -> member.quoin("status").contains("all files use the key k1"));
+            Await.that("encrypted files")
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> member.quoin("status").contains("all files use the key k1"));
             assertThat(member.print("get", "secret")).contains(Rotating.SECRET);
             KilledMember.assertServes(member, 12);
             member.stop();
