@@ -18,10 +18,12 @@
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- -Dfull runs the larger counts. -->
+    <!-- -Dfull tries more bundles. -->
     <full>no</full>
     <!-- With room for embedded members. -->
     <test.heap>-Xmx1g -XX:ReservedCodeCacheSize=240m -Dio.netty.allocator.type=pooled</test.heap>
+    <!-- Also with -Dfull: the embedded members are restarted often and loaded lightly, so optimising them does not pay. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 
@@ -136,6 +138,10 @@
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <full>${full}</full>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Deployer's files read it, and an embedded member has no variables of its own. -->
+            <MEMBER>m</MEMBER>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>

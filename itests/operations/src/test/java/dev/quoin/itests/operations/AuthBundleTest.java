@@ -34,7 +34,7 @@ final class AuthBundleTest {
     @Test
     void stoppingAndUpdatingNeverOpenTheStore() throws Exception {
         try (Server started =
-                Members.alone(directory.resolve("data"), "--bcrypt-cost=4").startReady()) {
+                Members.embedded(directory.resolve("data"), "--bcrypt-cost=4").startReady()) {
             member = started;
             member.tryPrint("put", "k", VALUE);
             member.tryPrint("user", "add", "root:r");
@@ -84,7 +84,7 @@ final class AuthBundleTest {
                 } catch (StatusRuntimeException e) {
                     codes.add(e.getStatus().getCode().value());
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Extent.of(20, 5)));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             }
             return codes;
         } finally {

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The store moves under load, by command. */
 @Tag("long")
 final class BackendCommandTest {
-    private static final int KEYS = Extent.of(200, 1_000);
+    private static final int KEYS = 200;
 
     @TempDir
     Path directory;
 
     @Test
     void theStoreIsSwitchedAndDefragmentedWhileItServes() throws IOException {
-        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
+        try (Server member = Members.embedded(directory.resolve("data")).startReady()) {
             Map<String, String> acknowledged;
             try (Load load = new Load(member)) {
                 load.fill(KEYS);
@@ -98,7 +98,7 @@ final class BackendCommandTest {
     @Test
     void aDefragmentationThatAClientOfEtcdBeganIsCancelledByCommand() throws IOException {
         // At this rate the copy cannot end before it is canceled.
-        try (Server member = Members.alone(directory.resolve("data"), "--backend-copy-rate=1")
+        try (Server member = Members.embedded(directory.resolve("data"), "--backend-copy-rate=1")
                         .startReady();
                 Load load = new Load(member)) {
             load.fill(KEYS);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Tools;
 import java.nio.file.Path;
@@ -21,7 +22,9 @@ final class ClusterComparisonTest {
     @Test
     void everyEndpointShowsTheDifferences(@TempDir Path directory) throws Exception {
         List<Server.Kind> kinds = List.of(Server.Kind.QUOIN, Server.Kind.QUOIN, Server.Kind.ETCD);
-        try (Cluster cluster = Cluster.start(directory, kinds)) {
+        try (Cluster cluster = Cluster.of(
+                        directory, kinds, member -> member.alwaysEmbedded().at(Release.INSTALLED))
+                .start()) {
             cluster.members().forEach(cluster::awaitClientUrls);
             Server lacking = cluster.member(1);
             String jar = GuardBundle.filter(directory).toString();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ClusterUpdateTest {
     private static final String VERSION = "9.0.0";
+
+    /** A protocol, one of the member's, a library, and the endpoint. These are updated on all members, and the others on one. */
+    private static final List<String> KINDS = List.of("v3", "raft", "rpc", "endpoint");
 
     /** The artifacts of third parties' bundles, by symbolic name. */
     private static final Map<String, String> LIBRARIES = new TreeMap<>(Map.of(
@@ -32,7 +36,7 @@ final class ClusterUpdateTest {
 
     @Test
     void membersAreUpdatedOneAfterTheOther() throws IOException {
-        try (Cluster cluster = Members.startThree(directory)) {
+        try (Cluster cluster = Members.embedThree(directory, 1_000)) {
             update(cluster.members());
             updateWithoutAQuorum(cluster.members());
         }
@@ -40,8 +44,8 @@ final class ClusterUpdateTest {
 
     private void updateWithoutAQuorum(List<Server> members) throws IOException {
         Server alone = members.get(0);
-        members.get(1).kill();
-        members.get(2).kill();
+        members.get(1).stop();
+        members.get(2).stop();
 
         for (String name : List.of("raft", "rpc")) {
             String jar = Repacked.version(name, "9.1.0", directory).toString();
@@ -55,21 +59,21 @@ final class ClusterUpdateTest {
         assertThat(alone.tryQuoin("status").text()).contains("not serving: starting: waiting for a leader");
     }
 
-    /** One of each kind: a protocol, one of the member's, a library, and the endpoint. With {@code -Dfull}, all installed. */
     private static List<String> bundles(Server member) throws IOException {
-        List<String> kinds = List.of("v3", "raft", "rpc", "endpoint");
         List<String> listed = List.of(member.quoin("bundles", "--all").split("\\s+", -1));
         List<String> installed = Repacked.ours().stream()
                 .filter(name -> listed.contains("dev.quoin." + name))
                 .toList();
-        assertThat(installed).containsAll(kinds);
-        return Extent.of(kinds, installed).stream().distinct().toList();
+        assertThat(installed).containsAll(KINDS);
+        return installed;
     }
 
     private static void update(List<Server> members, Load load, String name, Path jar) throws IOException {
         for (Server member : members) {
             member.quoin("bundle", "update", name, jar.toString());
             member.awaitReady();
+            assertThat(member.quoin("bundles", "--all"))
+                    .containsPattern(Pattern.quote(name) + " +" + VERSION + " +running");
             load.awaitMore(20);
         }
     }
@@ -78,7 +82,11 @@ final class ClusterUpdateTest {
         try (Load load = new Load(members.toArray(Server[]::new))) {
             load.awaitMore(50);
             for (String name : bundles(members.get(0))) {
-                update(members, load, name, Repacked.version(name, VERSION, directory));
+                update(
+                        KINDS.contains(name) ? members : members.subList(0, 1),
+                        load,
+                        name,
+                        Repacked.version(name, VERSION, directory));
             }
             for (Map.Entry<String, String> library : LIBRARIES.entrySet()) {
                 Path jar = Repacked.version(library.getValue(), VERSION, directory);

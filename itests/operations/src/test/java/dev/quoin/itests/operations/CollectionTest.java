@@ -3,13 +3,11 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +35,7 @@ final class CollectionTest {
             load.awaitMore(50);
             long before = Members.bundleLoaders(member);
             List<String> threads = Members.threads(member);
-            IntPredicate due = Seeds.rounds(UPDATES);
-            for (int i = 1; due.test(i - 1); i++) {
+            for (int i = 1; i <= UPDATES; i++) {
                 for (String name : List.of("v3", "peer", "wal")) {
                     update(admin, name, i);
                 }

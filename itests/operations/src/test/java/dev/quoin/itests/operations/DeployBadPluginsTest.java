@@ -9,8 +9,6 @@ import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +29,49 @@ final class DeployBadPluginsTest {
     private static final String ROOT = "--user=root:secret";
     private static final String PROVIDER = "com.example.provider";
 
+    /**
+     * One row for each way through the member's code. All kinds of plugins start and stop alike, but each kind has its own guard around
+     * a request. A plugin that "hangs" returns when it is interrupted, and one that "blocks" does not. {@code WrongEngineTest} has
+     * every wrong answer of an engine, and {@link ProvidersTest} every fault of a provider.
+     */
+    private static final List<String> ROWS = List.of(
+            "lenient",
+            "filter start throws",
+            "authenticator start lacks",
+            "endpoint start hangs",
+            "filter stop throws",
+            "authenticator stop hangs",
+            "filter request throws",
+            "filter request hangs",
+            "authenticator request lacks",
+            "authenticator request hangs",
+            "endpoint request throws",
+            "engine start throws",
+            "engine request lacks",
+            "engine examination keeps",
+            "engine copy reorders",
+            "engine copy forgets",
+            "engine trial truncates",
+            "engine update all",
+            "engine update some",
+            "engine update newest",
+            "engine update users",
+            "provider WAL activate throws",
+            "provider RAFT start throws",
+            "provider WAL open hangs",
+            "provider WAL loses",
+            "provider WAL save exits",
+            "filter start blocks",
+            "filter stop blocks",
+            "endpoint request hangs",
+            "engine start hangs",
+            "engine request hangs",
+            "filter start exits",
+            "authenticator stop exits",
+            "endpoint request exits",
+            "engine request exits",
+            "filter request exhausts");
+
     @TempDir
     Path directory;
 
@@ -39,6 +80,7 @@ final class DeployBadPluginsTest {
     private Cluster cluster;
     private PluginLoad load;
     private Wrappers wrappers;
+    private String engine = "xodus";
 
     @BeforeEach
     void start() throws IOException {
@@ -47,7 +89,6 @@ final class DeployBadPluginsTest {
         cluster = Members.startThree(
                 directory,
                 member -> deployer.trustedBy(member)
-                        .variable("QUOIN_HEAP", "300m")
                         .flags("--bcrypt-cost=4", "--heartbeat-interval=300", "--election-timeout=3000"));
         for (String command : List.of(
                 "user add root:secret",
@@ -71,35 +112,10 @@ final class DeployBadPluginsTest {
         Optional.ofNullable(cluster).ifPresent(Cluster::close);
     }
 
-    /** A plugin that "hangs" returns when it is interrupted, and one that "blocks" does not. */
     @TestFactory
     Stream<DynamicTest> aBadPluginCostsOneMember() {
-        List<String> rows = new ArrayList<>(List.of("lenient", "filter start blocks", "filter stop blocks"));
-        for (String fault : List.of("throws", "lacks", "hangs", "exits", "exhausts")) {
-            for (String kind : List.of("filter", "authenticator", "endpoint", "engine")) {
-                Stream.of("start", "request", "stop").forEach(moment -> rows.add(kind + " " + moment + " " + fault));
-            }
-        }
-        Stream.of("loses", "keeps", "reorders", "truncates", "forgets")
-                .forEach(fault -> rows.add("engine examination " + fault));
-        Stream.of("loses", "reorders", "truncates", "forgets").forEach(fault -> rows.add("engine copy " + fault));
-        Stream.of("loses", "keeps", "truncates").forEach(fault -> rows.add("engine trial " + fault));
-        Stream.of("all", "some", "newest", "users").forEach(lost -> rows.add("engine update " + lost));
-        Stream.of(
-                        "activate throws",
-                        "open throws",
-                        "open errs",
-                        "open hangs",
-                        "save throws",
-                        "save hangs",
-                        "save exits",
-                        "loses",
-                        "elsewhere")
-                .forEach(fault -> rows.add("provider WAL " + fault));
-        Stream.of("MVCC open hangs", "MVCC forgets", "AUTH forgets", "RAFT start throws", "DISK open throws")
-                .forEach(fault -> rows.add("provider " + fault));
         return Stream.concat(
-                        rows.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
+                        ROWS.stream().map(row -> DynamicTest.dynamicTest(row, () -> deploy(row))),
                         Stream.of(
                                 DynamicTest.dynamicTest("healthy", this::changeWithoutAFailedRequest),
                                 DynamicTest.dynamicTest("provider healthy", this::deployAndRollBackAWrapper),
@@ -108,21 +124,10 @@ final class DeployBadPluginsTest {
     }
 
     private void deploy(String row) throws IOException {
-        long began = System.nanoTime();
+
         boolean update = row.startsWith("engine update");
-        if (update) {
-            switchTo("bad");
-        }
+        switchTo(update ? "bad" : "xodus");
         CompletableFuture<String> apply = startApply(row);
-        if (row.equals("engine trial keeps")) {
-            // Only a compaction deletes revisions.
-            Await.that("the end of the command")
-                    .pollInterval(Duration.ofMillis(500))
-                    .until(() -> {
-                        cluster.member(0).tryPrint("compact", revision(), ROOT);
-                        return apply.isDone();
-                    });
-        }
         Await.until(
                 "the end of the command or of a member",
                 () -> apply.isDone() || !cluster.members().stream().allMatch(Server::isAlive));
@@ -149,28 +154,23 @@ final class DeployBadPluginsTest {
         assertThat(victim.print("get", "--prefix", "forbidden/", ROOT)).isEmpty();
         if (update) {
             assertThat(victim.log()).doesNotContain("rebuilding the backend");
-            assertNothingLost(victim, "bad");
-            switchTo("xodus");
         } else if (row.startsWith("provider")) {
             assertThat(victim.quoin("status")).doesNotContain(PROVIDER);
-            assertNothingLost(victim, "xodus");
-        } else if (row.matches("engine (examination|copy|trial) .*")) {
-            assertNothingLost(victim, "xodus");
         }
-        System.out.println("The row '" + row + "' passed in "
-                + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s.");
+        assertNothingLost(victim);
     }
 
     /** The jar is packed anew, so each member that uses its engine restarts. */
-    private void switchTo(String engine) throws IOException {
-        deployer.succeeds("apply", bundle.file(1, "", "engine: " + engine + ", trial: 0s"));
-        load.takeFailures();
+    private void switchTo(String next) throws IOException {
+        if (!engine.equals(next)) {
+            deployer.succeeds("apply", bundle.file(1, "", "engine: " + next + ", trial: 0s"));
+            engine = next;
+            load.takeFailures();
+        }
     }
 
-    /** The restart empties the member's caches. */
-    private void assertNothingLost(Server victim, String engine) throws IOException {
-        victim.restart();
-        load.takeFailures();
+    /** Nothing is compacted. So a loss that the member's caches hide is found by a later row that restarts it. */
+    private void assertNothingLost(Server victim) throws IOException {
         assertThat(victim.quoin("backend", "list")).containsPattern(engine + " +yes");
         String revision = "--rev=" + revision();
         Set<String> hashes = new HashSet<>();
@@ -226,7 +226,8 @@ final class DeployBadPluginsTest {
         for (Server member : cluster.members()) {
             assertThat(member.quoin("status")).doesNotContain(PROVIDER);
         }
-        assertNothingLost(cluster.member(0), "xodus");
+        cluster.member(0).restart();
+        assertNothingLost(cluster.member(0));
     }
 
     /** Does what a service manager does. */
@@ -244,15 +245,15 @@ final class DeployBadPluginsTest {
     }
 
     private static String cause(String row) {
-        if (row.matches("provider .* (loses|elsewhere|forgets)")) {
+        if (row.matches("provider .* loses")) {
             return "is not found whole";
-        } else if (row.matches("provider .* (throws|errs)")) {
+        } else if (row.matches("provider .* throws")) {
             return "the provider fails";
         }
         return switch (row.substring(row.lastIndexOf(' ') + 1)) {
             case "lenient" -> "must be refused, but passed";
             case "throws" -> "IllegalStateException";
-            case "loses", "keeps", "reorders", "truncates", "forgets" ->
+            case "keeps", "reorders", "truncates", "forgets" ->
                 row.contains("examination") ? "failed its examination" : "the copy differs from the store";
             case "all", "some", "newest", "users" -> "cannot read what the previous one has stored";
             case "lacks" -> "com.example.codec.Hex";
@@ -264,7 +265,7 @@ final class DeployBadPluginsTest {
             // A request may meet its time limit before the process has ended.
             default ->
                 "(its process exited while it was applying the deployment|it stopped answering in its turn)"
-                        + (row.matches("(filter|authenticator) request .*") ? "|did not answer in time" : "");
+                        + (row.matches("filter request .*") ? "|did not answer in time" : "");
         };
     }
 

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,12 +31,11 @@ final class DeployFailingEngineTest {
     private BadBundle bundle;
     private Cluster cluster;
 
-    @BeforeEach
-    void deployTheEngine() throws IOException {
+    private void deployTheEngine(Consumer<Server> setUp) throws IOException {
         deployer = new Deployer(directory.resolve("operator"));
         bundle = new BadBundle(directory, deployer);
         cluster = Members.startThree(
-                directory, member -> deployer.trustedBy(member).flags("--snapshot-count=20"));
+                directory, member -> setUp.accept(deployer.trustedBy(member).flags("--snapshot-count=20")));
         deployer.use("--endpoints=" + cluster.endpoints());
         deployer.succeeds("apply", bundle.file(1, "", "engine: bad, trial: 1s"));
         for (int i = 0; i < 50; i++) {
@@ -52,6 +51,7 @@ final class DeployFailingEngineTest {
 
     @Test
     void aNewVersionIsExaminedBeforeItGetsTheStore() throws IOException {
+        deployTheEngine(Server::alwaysEmbedded);
         assertThat(deployer.fails("apply", bundle.file(2, "engine examination loses", "engine: bad, trial: 1s")))
                 .contains("failed its examination", "rolled back");
         deployer.awaitConverged();
@@ -62,6 +62,7 @@ final class DeployFailingEngineTest {
 
     @Test
     void theStepThatTheFatalErrorNamesBringsTheClusterBack() throws IOException {
+        deployTheEngine(member -> {});
         Files.createFile(bundle.armed().resolveSibling("engine fails"));
         Await.until("the loss of the quorum", () -> {
             List<Server> alive =
@@ -76,9 +77,10 @@ final class DeployFailingEngineTest {
                 .filteredOn(Server::hasExited)
                 .allSatisfy(member -> assertThat(member.log()).contains(STEP));
         cluster.members().forEach(Server::kill);
+        assertThat(cluster.member(0).launch().awaitExit()).isOne();
+        assertThat(cluster.member(0).log()).contains(STEP);
         for (Server member : cluster.members()) {
-            assertThat(member.launch().awaitExit()).isOne();
-            assertThat(member.log()).contains(STEP);
+            member.alwaysEmbedded();
             Files.move(
                     member.data().resolve("member/snap/backend"), member.data().resolve("backend.failed"));
         }

@@ -11,6 +11,7 @@ import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,12 @@ final class DeployLastReleaseTest {
     void deploysFailsAndRollsBack(@TempDir Path directory) throws IOException {
         Deployer deployer = new Deployer(directory.resolve("operator"));
         BadBundle bundle = new BadBundle(directory, deployer);
-        try (Cluster cluster = Members.startThree(
-                directory, member -> deployer.trustedBy(member).program(earlier.resolve("bin/etcd")))) {
+        try (Cluster cluster = Cluster.of(
+                        directory,
+                        List.of(Server.Kind.QUOIN, Server.Kind.QUOIN),
+                        member -> deployer.trustedBy(member).program(earlier.resolve("bin/etcd")))
+                .start()) {
+            cluster.members().forEach(Server::awaitReady);
             Server upgraded = cluster.member(0);
             String throughNew = "--endpoints=" + upgraded.endpoint();
             String throughOld = "--endpoints=" + cluster.member(1).endpoint();
@@ -33,7 +38,7 @@ final class DeployLastReleaseTest {
                     earlier.resolve("bin/quoin"),
                     "deploy",
                     "apply",
-                    bundle.file(1, "", ""),
+                    bundle.file(1, "", "trial: 0s"),
                     deployer.signingKey(),
                     throughOld);
             upgraded.program(Distribution.program("etcd")).restart();

@@ -33,7 +33,8 @@ final class DeployLateFaultsTest {
 
     @Test
     void aFilterThatFailsAfterItsMembersTurnFailsTheRollout() throws IOException {
-        try (Cluster cluster = Members.startThree(directory, deployer::trustedBy)) {
+        try (Cluster cluster = Members.startThree(
+                directory, member -> deployer.trustedBy(member).alwaysEmbedded())) {
             deployer.use("--endpoints=" + cluster.member(0).endpoint());
             String file = file("10s");
             CompletableFuture<String> apply = CompletableFuture.supplyAsync(() -> deployer.fails("apply", file));
@@ -54,29 +55,27 @@ final class DeployLateFaultsTest {
 
     @Test
     void theStepThatTheErrorNamesBringsBackAClusterThatAPluginKeepsFromStarting() throws IOException {
-        try (Cluster cluster = Members.startThree(directory, deployer::trustedBy)) {
+        try (Cluster cluster = deployer.startThreeWithOneProcess(directory)) {
             deployer.use("--endpoints=" + cluster.member(0).endpoint());
             deployer.succeeds("apply", file("0s"));
             Cluster.put(cluster.member(0), "kept", "acknowledged");
-            cluster.members().forEach(Server::kill);
+            Server process = cluster.member(0);
+            process.kill();
+            cluster.member(1).stop();
+            cluster.member(2).stop();
 
             Files.createFile(directory.resolve("blocks"));
-            cluster.member(0).launch().awaitLine(NAME + " has not started within");
-            assertThat(cluster.member(0).log()).contains("move its jar out of");
-            cluster.member(0).kill();
+            process.launch().awaitLine(NAME + " has not started within");
+            assertThat(process.log()).contains("move its jar out of");
+            process.kill();
 
             Files.createFile(directory.resolve("exits"));
+            process.launch().awaitExit();
+            String step = "move its jar out of " + process.data().resolve("quoin.bundles");
+            assertThat(process.log().lines()).anyMatch(line -> line.contains("System.exit") && line.contains(step));
             for (Server member : cluster.members()) {
-                member.launch();
-            }
-            for (Server member : cluster.members()) {
-                Await.until("the end of the process", member::hasExited);
-                Path added = member.data().resolve("quoin.bundles");
-                assertThat(member.log().lines())
-                        .anyMatch(
-                                line -> line.contains("System.exit") && line.contains("move its jar out of " + added));
-                Files.delete(added.resolve(NAME + ".jar"));
-                member.launch();
+                Files.delete(member.data().resolve("quoin.bundles/" + NAME + ".jar"));
+                member.alwaysEmbedded().launch();
             }
             for (Server member : cluster.members()) {
                 member.awaitHealthy();
@@ -94,7 +93,7 @@ final class DeployLateFaultsTest {
     void aMemberDoesNotBeginToServeWithoutAPublicKeyButOneThatHasServedGoesOn() throws IOException {
         Path elsewhere = Files.move(deployer.publicKey(), directory.resolve("elsewhere.pub"));
         try (Server member =
-                deployer.trustedBy(Members.alone(directory.resolve("data"))).launch()) {
+                deployer.trustedBy(Members.embedded(directory.resolve("data"))).launch()) {
             member.awaitAnswer("/readyz", deployer.publicKey() + " does not exist");
             member.await("the status", () -> member.tryQuoin("status").text().contains("correct --deploy-public-keys"));
             assertThat(member.tryQuoin("status").status()).isEqualTo(1);

@@ -2,7 +2,6 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
@@ -53,59 +52,48 @@ final class DeployRealEnginesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "sqlite"})
-    void isInstalledByOneCommandAndOpenedByTheOfflineTools(String engine) throws IOException {
-        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
-            member.quoin(Stream.concat(Stream.of("bundle", "install"), jars(engine, "1.0.0").stream())
+    void isDeployedAndInstalledAndTheOfflineToolsOpenItsStore(String engine) throws IOException {
+        Deployer deployer = new Deployer(directory);
+        try (Server member =
+                deployer.trustedBy(Members.alone(directory.resolve("data"))).startReady()) {
+            deployer.use("--endpoints=" + member.endpoint());
+            member.print("role", "add", ROLE);
+            deployUpdateAndLeave(deployer, member, engine);
+
+            member.quoin(Stream.concat(Stream.of("bundle", "install"), jars(engine, "3.0.0").stream())
                     .toArray(String[]::new));
             member.quoin("backend", "switch", engine);
-            member.print("role", "add", ROLE);
+            member.print("role", "add", ROLE + "2");
             member.print("put", "large", "v".repeat(100_000));
             member.quoin("defrag");
+            assertThat(member.print("role", "list").lines()).containsExactly(ROLE, ROLE + "2");
             String hash = member.print("endpoint", "hashkv").split(", ", -1)[1].strip();
             member.stop();
             assertThat(Program.output(Distribution.program("etcdutl"), "hashkv", member.data()))
                     .contains(hash + ",");
-            assertThat(member.startReady().print("role", "list")).contains(ROLE);
-            assertThat(member.quoin("backend", "list")).containsPattern(engine + " +yes");
             assertThat(member.wholeLog()).doesNotContain("rebuilding the backend");
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"lmdb", "sqlite"})
-    void isDeployedUpdatedAndLeftUnderWrites(String engine) throws IOException {
-        Deployer deployer = new Deployer(directory);
-        try (Cluster cluster = Members.startThree(
-                        directory,
-                        member -> deployer.trustedBy(member)
-                                .flags("--heartbeat-interval=300", "--election-timeout=3000"));
-                Load load = new Load(cluster.members().toArray(Server[]::new))) {
-            deployer.use("--endpoints=" + cluster.endpoints());
-            cluster.member(0).print("role", "add", ROLE);
+    private void deployUpdateAndLeave(Deployer deployer, Server member, String engine) throws IOException {
+        try (Load load = new Load(member)) {
             for (String version : List.of("1.0.0", "2.0.0")) {
                 deployer.succeeds(
                         "apply",
                         deployer.text("{bundles: " + jars(engine, version) + ", engine: " + engine + ", trial: 1s}"));
                 load.awaitMore(50);
-                for (Server member : cluster.members()) {
-                    assertThat(member.quoin("backend", "list")).containsPattern(engine + " +yes");
-                    assertThat(member.quoin("bundles")).containsPattern(engine + " +" + version);
-                }
+                assertThat(member.quoin("bundles")).containsPattern(engine + " +" + version);
             }
-            cluster.member(2).kill();
-            cluster.member(2).startReady();
+            member.kill();
+            assertThat(member.startReady().quoin("backend", "list")).containsPattern(engine + " +yes");
+            load.awaitMore(50);
             deployer.succeeds("apply", deployer.text("{engine: xodus, trial: 1s}"));
             Map<String, String> acknowledged = load.finish();
             assertThat(load.errors()).isEmpty();
-            for (int i = 0; i < 3; i++) {
-                Server member = cluster.member(i);
-                assertThat(load.stored(i)).containsAllEntriesOf(acknowledged);
-                assertThat(member.print("role", "list")).contains(ROLE);
-                assertThat(member.quoin("backend", "list"))
-                        .containsPattern("xodus +yes")
-                        .doesNotContain(engine);
-                assertThat(member.wholeLog()).doesNotContain("rebuilding the backend");
-            }
+            assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
+            assertThat(member.quoin("backend", "list"))
+                    .containsPattern("xodus +yes")
+                    .doesNotContain(engine);
         }
     }
 

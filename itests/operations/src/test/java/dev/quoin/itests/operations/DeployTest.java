@@ -43,7 +43,7 @@ final class DeployTest {
     }
 
     private Server alone(String data) {
-        Server member = deployer.trustedBy(Members.alone(directory.resolve(data)));
+        Server member = deployer.trustedBy(Members.embedded(directory.resolve(data)));
         deployer.use("--endpoints=" + member.endpoint());
         return member;
     }
@@ -109,19 +109,19 @@ final class DeployTest {
 
     @Test
     void aMemberThatCannotRollBackDoesNotUndoTheRollback() throws IOException {
-        try (Cluster cluster = Members.startThree(directory, deployer::trustedBy)) {
-            deployer.use("--endpoints=" + cluster.member(0).endpoint());
+        try (Cluster cluster = deployer.startThreeWithOneProcess(directory)) {
+            deployer.use("--endpoints=" + cluster.member(1).endpoint());
             deployer.succeeds("apply", file);
             deployer.succeeds("apply", deployer.text("trial: 0s"));
-            Server lacking = cluster.member(2);
+            Server lacking = cluster.member(0);
             Path etcd = Distribution.program("etcd");
             lacking.command(List.of("env", "-u", "MEMBER", etcd.toString())).restart();
             deployer.awaitConverged();
 
             assertThat(deployer.fails("rollback")).contains("deployment 3 is in force", "MEMBER");
-            requireFiltered(cluster.member(0));
             requireFiltered(cluster.member(1));
-            lacking.program(etcd).restart();
+            requireFiltered(cluster.member(2));
+            lacking.alwaysEmbedded().restart();
             deployer.awaitConverged();
             requireFiltered(lacking);
         }
@@ -194,7 +194,7 @@ final class DeployTest {
         try (Cluster cluster = Cluster.of(directory, List.of(Server.Kind.ETCD, Server.Kind.QUOIN), member -> {
                     member.at(Release.INSTALLED).flags("--strict-reconfig-check=false");
                     if (member.kind() == Server.Kind.QUOIN) {
-                        deployer.trustedBy(member);
+                        deployer.trustedBy(member).alwaysEmbedded();
                     }
                 })
                 .start()) {

@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
@@ -48,6 +49,15 @@ public final class Deployer {
     /** Makes a member that does not run yet follow this operator's deployments. */
     public Server trustedBy(Server member) {
         return member.flags("--deploy-public-keys=" + publicKey()).variable("MEMBER", member.name());
+    }
+
+    /** Starts three members that follow this operator's deployments. The first is a process, and the others are embedded. */
+    Cluster startThreeWithOneProcess(Path data) throws IOException {
+        return Members.startThree(data, member -> {
+            if (!trustedBy(member).name().equals("m1")) {
+                member.alwaysEmbedded();
+            }
+        });
     }
 
     /** Adds an option to all later commands. */

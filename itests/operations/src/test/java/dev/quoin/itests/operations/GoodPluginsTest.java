@@ -44,7 +44,7 @@ final class GoodPluginsTest {
     @BeforeEach
     void start() throws IOException {
         deployer = new Deployer(directory);
-        member = deployer.trustedBy(Members.alone(directory.resolve("data"))).startReady();
+        member = deployer.trustedBy(Members.embedded(directory.resolve("data"))).startReady();
         deployer.use("--endpoints=" + member.endpoint());
     }
 

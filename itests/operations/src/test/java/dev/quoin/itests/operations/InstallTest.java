@@ -62,7 +62,7 @@ final class InstallTest {
             member.quoin("bundle", "uninstall", CODEC);
             assertThat(member.quoin("backend", "list")).doesNotContain("text");
             member.quoin("bundle", "install", Repacked.original("v2").toString());
-            member.embedded().restart();
+            member.alwaysEmbedded().restart();
 
             assertThat(member.quoin("bundles", "--all")).doesNotContain("com.example");
             assertThat(data.resolve("quoin.updates")).isEmptyDirectory();

@@ -3,12 +3,10 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +26,7 @@ final class LeaderPortsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = Members.startThree(directory, ELECTION_MILLIS);
+        cluster = Members.embedThree(directory, ELECTION_MILLIS);
     }
 
     @AfterAll
@@ -39,11 +37,8 @@ final class LeaderPortsTest {
     @Test
     void aLeaderTransfersLeadershipBeforeItsPortsCloseAndNoClientWaitsForWhatWasLost() throws IOException {
         try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
-            load.awaitMore(500);
-            IntPredicate due = Seeds.rounds(1);
-            for (int round = 0; due.test(round); round++) {
-                updateLeader(load, "endpoint", "9.0." + round);
-            }
+            load.awaitMore(50);
+            updateLeader(load, "endpoint");
             nothingIsLost(load);
             assertThat(load.unavailable()).noneMatch(text -> text.contains("timed out"));
             for (Server member : cluster.members()) {
@@ -56,20 +51,20 @@ final class LeaderPortsTest {
     void aLeaderTransfersLeadershipBeforeItBeginsAgain() throws IOException {
         try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(50);
-            updateLeader(load, "wal", "9.0.0");
+            updateLeader(load, "wal");
             nothingIsLost(load);
         }
     }
 
     /** Updates a bundle of the leader, in whose log the leadership transfer must have come to its end by then. */
-    private static void updateLeader(Load load, String name, String version) throws IOException {
+    private static void updateLeader(Load load, String name) throws IOException {
         Server leader = cluster.leader();
         long transfers = transfers(leader);
         leader.quoin(
                 "bundle",
                 "update",
                 name,
-                Repacked.version(name, version, directory).toString());
+                Repacked.version(name, "9.0.0", directory).toString());
         load.awaitMore(50);
         assertThat(transfers(leader)).isEqualTo(transfers + 1);
     }

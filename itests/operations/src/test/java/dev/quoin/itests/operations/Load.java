@@ -36,8 +36,8 @@ final class Load implements AutoCloseable {
     private static final ByteString FILLING = ByteString.copyFromUtf8("x".repeat(256));
     private static final int FILLED_AT_ONCE = 100;
     private static final int WRITERS = 4;
-    /** Between two requests of a writer. The default run leaves the processors to the member. */
-    private static final long PAUSE_NANOS = Extent.of(20_000_000, 2_000_000);
+    /** Between two requests of a writer. It leaves the processors to the member. */
+    private static final long PAUSE_NANOS = 20_000_000;
 
     private static final int DEADLINE_SECONDS = 20;
 

@@ -228,7 +228,8 @@ final class MarkedSecretsTest {
                     () -> run("quoin archive verify --from=written/archive").status() == 0);
             look("the archiver's log", archiver.log());
         }
-        fails("quoin archive list --from=s3://ann:WRONG@bucket/path");
+        fails(
+                "AWS_EC2_METADATA_DISABLED=true quoin archive list --from=s3://ann:WRONG@bucket/path?endpoint=http://CLOSED");
         fails("AWS_REGION=eu-west-1 AWS_EC2_METADATA_DISABLED=true AWS_ACCESS_KEY_ID=ann AWS_SECRET_ACCESS_KEY=HIDDEN"
                 + " AWS_SESSION_TOKEN=HIDDEN quoin archive list --from=s3://bucket/path?endpoint=http://HOST");
     }

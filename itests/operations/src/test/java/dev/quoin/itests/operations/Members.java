@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** The settings of this module's members, and what its tests ask of their processes. */
 public final class Members {
-    private static final int ELECTION_MILLIS = 500;
+
     private static final List<Server.Kind> THREE = Collections.nCopies(3, Server.Kind.QUOIN);
 
     private Members() {}
@@ -27,17 +27,20 @@ public final class Members {
         return configure(Server.of(Server.Kind.QUOIN, data)).flags(flags);
     }
 
+    /** The same in the tests' JVM, also with {@code -Dfull}: a start costs a fraction of a process's. */
+    static Server embedded(Path data, String... flags) {
+        return alone(data, flags).alwaysEmbedded();
+    }
+
     private static Server configure(Server member) {
-        return member.variables(Extent.environment()).stoppedOnClose();
+        return member.variable("QUOIN_HEAP", "300m").stoppedOnClose();
     }
 
-    static Cluster startThree(Path directory) throws IOException {
-        return startThree(directory, ELECTION_MILLIS);
-    }
-
-    static Cluster startThree(Path directory, int electionMillis) throws IOException {
+    static Cluster embedThree(Path directory, int electionMillis) throws IOException {
         return startThree(
-                directory, member -> member.flags("--heartbeat-interval=50", "--election-timeout=" + electionMillis));
+                directory,
+                member -> member.alwaysEmbedded()
+                        .flags("--heartbeat-interval=50", "--election-timeout=" + electionMillis));
     }
 
     /** Starts three members, and waits until all are ready. */

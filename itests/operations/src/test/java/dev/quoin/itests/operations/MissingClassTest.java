@@ -93,7 +93,8 @@ final class MissingClassTest {
     @ParameterizedTest
     @CsvSource({"WriteTxn, mvcc", "SnapshotCodec, snapshot"})
     void aMemberThatCannotGoOnNamesTheErrorAndStartsWithoutTheJar(String lost, String bundle) throws IOException {
-        start("--snapshot-count=20");
+        member = Members.alone(directory.resolve("data"), "--snapshot-count=20").startReady();
+        member.print("put", "k", "kept");
         updateWithout(lost, bundle, bundle);
 
         for (int i = 0; i < 30 && !member.log().contains("the member stops"); i++) {
@@ -105,12 +106,12 @@ final class MissingClassTest {
         try (var updates = Files.newDirectoryStream(member.data().resolve("quoin.updates"), bundle + "-*.jar")) {
             Files.delete(updates.iterator().next());
         }
-        member.restart();
+        member.alwaysEmbedded().restart();
         assertThat(member.tryPrint("get", "k")).contains("kept");
     }
 
     private void start(String... flags) throws IOException {
-        member = Members.alone(directory.resolve("data"), flags).startReady();
+        member = Members.embedded(directory.resolve("data"), flags).startReady();
         member.tryPrint("put", "k", "kept");
     }
 

@@ -66,11 +66,7 @@ final class NettyUpdateTest {
 
     private void update(Server member, String name) throws IOException {
         Path jar = Repacked.version("netty-" + name, VERSION, directory);
-        try (OpenPort port = new OpenPort(member.clientPort())) {
-            String text = member.quoin("bundle", "update", "io.netty." + name, jar.toString());
-            // For a person who reads the report; how long it takes is the machine's.
-            System.out.println(text + name + ": the port was closed for " + port.longestMillis() + " ms");
-        }
+        member.quoin("bundle", "update", "io.netty." + name, jar.toString());
         assertThat(versions(member))
                 .anyMatch(line -> line.startsWith("io.netty." + name + " ") && line.contains(VERSION));
     }

@@ -77,8 +77,7 @@ final class NewMemberProvidersTest {
     @Tag("long")
     @ValueSource(strings = {"disk.xml,stores.xml,check.xml", "disk.xml", "stores.xml"})
     void aWrongKeyIsNotTakenForDamage(String components) throws IOException {
-        try (Server member =
-                Members.alone(directory.resolve("data"), "--snapshot-count=2").embedded()) {
+        try (Server member = Members.embedded(directory.resolve("data"), "--snapshot-count=2")) {
             Rotating.place(Rotating.withKeys("1").header("Service-Component", components), member.data());
             member.startReady();
             KilledMember.write(member, 0, 5);
@@ -98,7 +97,7 @@ final class NewMemberProvidersTest {
     @Test
     @Tag("long")
     void aWrapperOfTheStoresStaysWhileTheStoreNeedsIt() throws IOException {
-        try (Server member = Members.alone(directory.resolve("data")).embedded()) {
+        try (Server member = Members.embedded(directory.resolve("data"))) {
             Rotating.place(Rotating.withKeys("1").header("Service-Component", "stores.xml"), member.data());
             KilledMember.write(member.startReady(), 0, 5);
             assertThat(member.tryQuoin("bundle", "uninstall", Rotating.NAME).text())
@@ -134,7 +133,7 @@ final class NewMemberProvidersTest {
     @ValueSource(strings = {"--initial-cluster", "--join", "--members"})
     void aNewMemberWritesThroughTheDeployedProviders(String way) throws IOException {
         Deployer deployer = new Deployer(directory.resolve("operator"));
-        Consumer<Server> setUp = member -> deployer.trustedBy(member.embedded());
+        Consumer<Server> setUp = member -> deployer.trustedBy(member.alwaysEmbedded());
         try (Cluster cluster = way.equals("--members")
                 ? Cluster.listed(directory, List.of(Server.Kind.QUOIN), setUp).start()
                 : one(setUp)) {
@@ -189,7 +188,8 @@ final class NewMemberProvidersTest {
     }
 
     private Cluster one(Consumer<Server> setUp) throws IOException {
-        Cluster cluster = Cluster.of(directory, List.of(Server.Kind.QUOIN), member -> setUp.accept(member.embedded()));
+        Cluster cluster =
+                Cluster.of(directory, List.of(Server.Kind.QUOIN), member -> setUp.accept(member.alwaysEmbedded()));
         cluster.start().member(0).awaitReady();
         return cluster;
     }

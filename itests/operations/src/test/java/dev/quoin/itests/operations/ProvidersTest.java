@@ -44,7 +44,7 @@ final class ProvidersTest {
 
     @BeforeEach
     void create() {
-        member = Members.alone(directory.resolve("data")).embedded();
+        member = Members.embedded(directory.resolve("data"));
     }
 
     @AfterEach

@@ -69,7 +69,8 @@ final class RecoveryProceduresTest {
                 throw new UncheckedIOException(e);
             }
         }
-        return member.flags("--storage-backend=" + engine, "--snapshot-count=20", "--quota-backend-bytes=2000000");
+        return member.alwaysEmbedded()
+                .flags("--storage-backend=" + engine, "--snapshot-count=20", "--quota-backend-bytes=2000000");
     }
 
     private void noSpace() throws IOException {
@@ -89,7 +90,7 @@ final class RecoveryProceduresTest {
     }
 
     private void lostBackend() throws IOException {
-        victim.kill();
+        victim.stop();
         moveAway(BACKEND);
         start("rebuilding the backend");
     }
@@ -109,13 +110,14 @@ final class RecoveryProceduresTest {
         List<Path> files = files(BACKEND, "(?!active).*");
         files.forEach(
                 file -> assertThat(file.toFile().setReadable(false, false)).isTrue());
-        assertThat(victim.command(List.of("unshare", "--map-user=1000", program))
-                        .launch()
-                        .awaitExit())
-                .isOne();
-        assertThat(victim.log()).contains("permission denied");
+        try (Server process =
+                Members.alone(victim.data(), "--storage-backend=" + engine).named(victim.name())) {
+            process.command(List.of("unshare", "--map-user=1000", program)).launch();
+            assertThat(process.awaitExit()).isOne();
+            assertThat(process.log()).contains("permission denied");
+        }
         files.forEach(file -> assertThat(file.toFile().setReadable(true)).isTrue());
-        victim.command(List.of(program)).startReady();
+        victim.startReady();
         assertThat(victim.log()).doesNotContain("rebuilding the backend");
         assertWhole();
     }
@@ -164,21 +166,21 @@ final class RecoveryProceduresTest {
     }
 
     private void failingEngine() throws IOException {
-        victim.kill();
+        victim.stop();
         moveAway(BACKEND);
         victim.flags("--storage-backend=").startReady();
         assertHolds(victim, "xodus");
     }
 
     private void lostQuorumAndImport() throws IOException {
-        cluster.members().forEach(Server::kill);
+        cluster.members().forEach(Server::stop);
         Server survivor = cluster.member(0).launch("--force-new-cluster");
         survivor.awaitReady();
         write(survivor);
         assertHolds(survivor, engine);
         String backup = directory.resolve("backup.db").toString();
         survivor.print("snapshot", "save", backup);
-        try (Server restored = Members.alone(directory.resolve("restored"))) {
+        try (Server restored = Members.embedded(directory.resolve("restored"))) {
             etcdutl("snapshot", "restore", backup, "--data-dir=" + restored.data());
             write(configure(restored).startReady());
             assertHolds(restored, engine);

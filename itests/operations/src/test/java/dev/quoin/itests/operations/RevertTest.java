@@ -26,7 +26,7 @@ final class RevertTest {
 
     @Test
     void anUpdateSurvivesARestartAndIsReverted() throws IOException {
-        try (Server member = Members.alone(directory.resolve("data")).startReady()) {
+        try (Server member = Members.embedded(directory.resolve("data")).startReady()) {
             Map<String, String> before = update(member);
             member.restart();
             try (Load load = new Load(member);

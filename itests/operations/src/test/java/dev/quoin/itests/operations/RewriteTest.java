@@ -27,9 +27,8 @@ final class RewriteTest {
     @Tag("long")
     @ValueSource(strings = {"xodus", "mvstore", "memory"})
     void aProviderIsTakenUpChangesItsKeyAndIsLeft(String engine) throws IOException {
-        try (Server member = Members.alone(
-                        directory.resolve("data"), "--storage-backend=" + engine, "--snapshot-count=4")
-                .embedded()) {
+        try (Server member =
+                Members.embedded(directory.resolve("data"), "--storage-backend=" + engine, "--snapshot-count=4")) {
             KilledMember.write(member.startReady(), 0, 10);
             Cluster.put(member, "secret", Rotating.SECRET);
             assertThat(Rotating.inClear(member.data())).isNotEmpty();
@@ -65,7 +64,8 @@ final class RewriteTest {
     void aClusterIsRewrittenUnderWritesWithoutASnapshotTransfer() throws IOException {
         try (Cluster cluster = Members.startThree(
                         directory,
-                        member -> member.embedded().flags("--heartbeat-interval=100", "--election-timeout=2000"));
+                        member ->
+                                member.alwaysEmbedded().flags("--heartbeat-interval=100", "--election-timeout=2000"));
                 Load load = new Load(cluster.members().toArray(Server[]::new))) {
             Cluster.put(cluster.member(0), "secret", Rotating.SECRET);
             for (Server member : cluster.members()) {
@@ -88,7 +88,8 @@ final class RewriteTest {
     @Test
     @Tag("long")
     void withoutAQuorumNoOldSegmentIsDeleted() throws IOException {
-        try (Cluster cluster = Cluster.of(directory, List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded)
+        try (Cluster cluster = Cluster.of(
+                        directory, List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::alwaysEmbedded)
                 .start()) {
             Server member = cluster.member(0);
             member.awaitReady();

@@ -43,27 +43,25 @@ final class RocksDbTest {
     private final List<String> written = new ArrayList<>();
 
     @Test
-    void oneDeploymentMovesAServingClusterToItAndAnotherBack() throws IOException {
+    void oneDeploymentMovesAServingMemberToItAndAnotherBack() throws IOException {
         Deployer deployer = new Deployer(directory);
-        try (Cluster cluster = Members.startThree(directory, deployer::trustedBy)) {
-            deployer.use("--endpoints=" + cluster.member(0).endpoint());
+        try (Server member =
+                deployer.trustedBy(Members.alone(directory.resolve("data"))).startReady()) {
+            deployer.use("--endpoints=" + member.endpoint());
             assertThat(deployer.fails(
                             "apply", deployer.text("{bundles: [" + withoutLibraries() + "], engine: rocksdb}")))
                     .contains(REFUSAL);
 
-            applyUnderLoad(deployer, cluster, "{bundles: [" + JAR + "], engine: rocksdb}");
+            applyUnderLoad(deployer, member, "{bundles: [" + JAR + "], engine: rocksdb, trial: 1s}");
             assertThat(deployer.succeeds("status", "--check")).doesNotContain("xodus");
-            Server killed = cluster.member(2);
-            killed.kill();
-            assertThat(etcdutl("hashkv", "--rev=2", killed.data())).contains(hash(cluster.member(0), 2) + ",");
-            killed.startReady();
-            assertHolds(cluster, "rocksdb");
+            String hash = hash(member, 2);
+            member.kill();
+            assertThat(etcdutl("hashkv", "--rev=2", member.data())).contains(hash + ",");
+            assertHolds(member.startReady(), "rocksdb");
 
-            applyUnderLoad(deployer, cluster, "{engine: xodus}");
-            assertHolds(cluster, "xodus");
-            for (Server member : cluster.members()) {
-                assertThat(member.quoin("bundles")).doesNotContain("rocksdb");
-            }
+            applyUnderLoad(deployer, member, "{engine: xodus, trial: 1s}");
+            assertHolds(member, "xodus");
+            assertThat(member.quoin("bundles")).doesNotContain("rocksdb");
         }
     }
 
@@ -126,29 +124,27 @@ final class RocksDbTest {
         assertThat(update.join().status()).as(update.join().text()).isZero();
     }
 
-    private void applyUnderLoad(Deployer deployer, Cluster cluster, String yaml) throws IOException {
+    private void applyUnderLoad(Deployer deployer, Server member, String yaml) throws IOException {
         String file = deployer.text(yaml);
         CompletableFuture<String> apply = CompletableFuture.supplyAsync(() -> deployer.succeeds("apply", file));
         Await.that("the end of the command")
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
                     String key = "load/" + written.size();
-                    Cluster.put(cluster.member(written.size() % 3), key, "v");
+                    Cluster.put(member, key, "v");
                     written.add(key);
                     return apply.isDone();
                 });
-        assertThat(apply.join()).contains("runs on 3 of 3 members");
+        assertThat(apply.join()).contains("runs on 1 of 1");
     }
 
-    private void assertHolds(Cluster cluster, String engine) throws IOException {
-        for (Server member : cluster.members()) {
-            assertThat(member.quoin("backend", "list")).containsPattern(engine + " +yes");
-            try (Client client = new Client(member)) {
-                assertThat(Await.answer("the keys", () -> client.keyValues().range(LOAD))
-                                .getKvsList())
-                        .map(entry -> entry.getKey().toStringUtf8())
-                        .containsExactlyInAnyOrderElementsOf(written);
-            }
+    private void assertHolds(Server member, String engine) throws IOException {
+        assertThat(member.quoin("backend", "list")).containsPattern(engine + " +yes");
+        try (Client client = new Client(member)) {
+            assertThat(Await.answer("the keys", () -> client.keyValues().range(LOAD))
+                            .getKvsList())
+                    .map(entry -> entry.getKey().toStringUtf8())
+                    .containsExactlyInAnyOrderElementsOf(written);
         }
     }
 

@@ -32,7 +32,7 @@ final class ToolProvidersTest {
 
     @BeforeEach
     void write() throws IOException {
-        member = Members.alone(directory.resolve("data"), "--snapshot-count=4").embedded();
+        member = Members.embedded(directory.resolve("data"), "--snapshot-count=4");
         data = member.data().toString();
         Rotating.place(Rotating.withKeys("1"), member.data());
         KilledMember.write(member.startReady(), 0, 10);
@@ -71,7 +71,7 @@ final class ToolProvidersTest {
     @ValueSource(strings = {"backup", "restore"})
     void aCopyOfTheDirectoryKeepsItsProvidersAndWaitsForThem(String command) throws IOException {
         member.stop();
-        try (Server copy = Members.alone(directory.resolve("copy")).embedded()) {
+        try (Server copy = Members.embedded(directory.resolve("copy"))) {
             if (command.equals("backup")) {
                 succeeds("backup", "--data-dir=" + data, "--backup-dir=" + copy.data());
                 copy.flags("--force-new-cluster");
@@ -94,7 +94,7 @@ final class ToolProvidersTest {
     @Test
     void aMemberIsRebuiltThroughItsProviders() throws IOException {
         try (Cluster cluster = Cluster.of(
-                directory.resolve("pair"), List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::embedded)) {
+                directory.resolve("pair"), List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), Server::alwaysEmbedded)) {
             Server own = cluster.member(1);
             Rotating.place(Rotating.withKeys("1"), own.data());
             cluster.start();

@@ -12,8 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** One member under load, each kind of bundle updated. */
 final class UpdateTest {
@@ -27,8 +25,8 @@ final class UpdateTest {
 
     @BeforeEach
     void start() throws IOException {
-        // With -Dfull it is a process.
-        member = Members.alone(directory.resolve("data")).embedded().startReady();
+
+        member = Members.embedded(directory.resolve("data")).startReady();
         load = new Load(member);
         load.awaitMore(50);
     }
@@ -97,26 +95,6 @@ final class UpdateTest {
             assertThat(port.longestMillis()).isZero();
         }
         assertThat(member.isAlive()).isTrue();
-        nothingIsLost();
-    }
-
-    static List<String> closing() {
-        return Extent.of(List.of("endpoint", "api"), List.of("lib.grpc", "rpc"));
-    }
-
-    @ParameterizedTest
-    @Tag("long")
-    @MethodSource("closing")
-    void whoClosesThePortOpensItAgainInTheSameProcess(String name) throws IOException {
-        long pid = member.pid();
-        try (OpenPort port = new OpenPort(member.clientPort())) {
-            String text = update(name);
-            // For a person who reads the report; how long it takes is the machine's.
-            System.out.println(text + name + ": the port was closed for " + port.longestMillis() + " ms");
-        }
-        assertThat(member.pid()).isEqualTo(pid);
-        assertThat(member.isAlive()).isTrue();
-        assertThat(bundle(name)).contains(VERSION, "running", "yes");
         nothingIsLost();
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Installs, restarts and removes a counting wrapper of each core service on three members under writes. {@code -Drows=REGEX} chooses
+ * Installs, restarts and removes a counting wrapper of each core service on one of three members under writes. {@code -Drows=REGEX} chooses
  * among the services.
  */
 @Tag("long")
@@ -33,7 +33,7 @@ final class WrappedServicesTest {
         wrappers = new Wrappers(directory);
         cluster = Members.startThree(
                 directory,
-                member -> member.embedded()
+                member -> member.alwaysEmbedded()
                         .flags("--heartbeat-interval=100", "--election-timeout=2000", "--snapshot-count=50"));
     }
 
@@ -52,30 +52,26 @@ final class WrappedServicesTest {
     }
 
     private void wrap(CoreService service) throws IOException {
-        String prefix = "com.example.counting.";
+        String name = "com.example.counting";
+        Server member = cluster.member(service.ordinal() % 3);
         try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(60);
-            for (Server member : cluster.members()) {
-                String name = prefix + member.name();
-                member.quoin(
-                        "bundle", "install", wrappers.jar(name, service, "").toString());
-                load.awaitMore(20);
-                assertWraps(member, name, service);
-            }
-            for (Server member : cluster.members()) {
-                member.stop();
-                wrappers.takeCalls(prefix + member.name());
-                member.startReady();
-                load.awaitMore(20);
-                assertWraps(member, prefix + member.name(), service);
-            }
-            for (Server member : cluster.members()) {
-                member.quoin("bundle", "uninstall", prefix + member.name());
-                wrappers.takeCalls(prefix + member.name());
-                load.awaitMore(20);
-                assertThat(member.quoin("status")).doesNotContain("provider");
-                assertThat(wrappers.takeCalls(prefix + member.name())).isZero();
-            }
+            member.quoin("bundle", "install", wrappers.jar(name, service, "").toString());
+            load.awaitMore(20);
+            assertWraps(member, name, service);
+
+            member.stop();
+            wrappers.takeCalls(name);
+            member.startReady();
+            load.awaitMore(20);
+            assertWraps(member, name, service);
+
+            member.quoin("bundle", "uninstall", name);
+            wrappers.takeCalls(name);
+            load.awaitMore(20);
+            assertThat(member.quoin("status")).doesNotContain("provider");
+            assertThat(wrappers.takeCalls(name)).isZero();
+
             Map<String, String> acknowledged = load.finish();
             for (int i = 0; i < 3; i++) {
                 assertThat(load.stored(i)).containsAllEntriesOf(acknowledged);

@@ -47,7 +47,7 @@ final class WrapperChainsTest {
 
     @BeforeEach
     void create() throws IOException {
-        member = Members.alone(directory.resolve("data")).embedded();
+        member = Members.embedded(directory.resolve("data"));
         trace = Files.createFile(directory.resolve("trace"));
     }
 

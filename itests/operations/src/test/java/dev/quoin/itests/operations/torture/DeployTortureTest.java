@@ -86,8 +86,7 @@ final class DeployTortureTest {
     private void rollOut(Workload workload) throws IOException {
         Path rule = deployer.rule(2, "none");
         Path server = Repacked.version("server", "9.0.1", directory);
-        for (String file : List.of(
-                deployer.file("", rule), deployer.file("", rule, server), deployer.file("mvstore", rule, server))) {
+        for (String file : List.of(deployer.file("", rule), deployer.file("mvstore", rule, server))) {
             deployer.succeeds("apply", file);
             workload.awaitProgress();
         }

@@ -30,6 +30,6 @@ record Plan(long seed, Duration duration, boolean jwt) {
     }
 
     int faultsMin() {
-        return Integer.getInteger("torture.faults", Schedule.SHORT_RUN_FAULTS);
+        return Integer.getInteger("torture.faults", Schedule.OPENING.size());
     }
 }

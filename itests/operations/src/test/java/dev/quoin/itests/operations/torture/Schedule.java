@@ -24,10 +24,8 @@ final class Schedule {
             new Fault(Kind.STOP, 1, GuardBundle.NAME, false),
             new Fault(Kind.SWITCH_ENGINE, 2, "", true),
             new Fault(Kind.STOP, 2, "dev.quoin.wal", false),
+            new Fault(Kind.KILL, Fault.LEADER, "", true),
             new Fault(Kind.KILL_ALL, 2, "", true));
-
-    /** The default run ends after so many of them. */
-    static final int SHORT_RUN_FAULTS = 4;
 
     private static final List<Kind> OTHER_KINDS = List.of(
             Kind.KILL, Kind.KILL, Kind.KILL_ALL, Kind.RESTART, Kind.RESTART, Kind.SWITCH_ENGINE, Kind.SWITCH_ENGINE);
