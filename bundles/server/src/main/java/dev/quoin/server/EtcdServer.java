@@ -247,6 +247,8 @@ final class EtcdServer implements AutoCloseable {
             return Optional.empty();
         } else if (events.ready()) {
             return Optional.of(Code.STARTING.with("asking the listed members that its cluster lacks"));
+        } else if (loop().leader() != 0 && services.cluster().awaitsRevision()) {
+            return Optional.of(Code.STARTING.with("agreeing with the other restored members on the new revision"));
         }
         long applied = state.applied().get();
         long committed = loop().committed();
@@ -365,6 +367,7 @@ final class EtcdServer implements AutoCloseable {
             events.fatal("the storage engine has failed", failure);
         } else if (ready()) {
             services.kv().tend();
+            consensus.snapshots().resumeCut(loop());
         }
     }
 

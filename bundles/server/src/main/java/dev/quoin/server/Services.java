@@ -95,7 +95,7 @@ final class Services {
     /** Schedules the periodic tasks of all services; {@code ready} tells whether the member serves clients yet. */
     void start(BooleanSupplier ready) {
         pipeline.start();
-        leases.start();
+        leases.start(cluster::awaitsRevision);
         v2.start();
         auth.start();
         automatic.start();

@@ -36,7 +36,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A store that is compacted at revision 2 gets the proposals of two members, and writes before, between and after them. */
+/** A store that is compacted at revision 2 gets the proposals of two members, and writes between and after them. */
 class RevisionRaiseTest {
     private static final long RAISED = 640_000_000_000L;
 
@@ -44,11 +44,12 @@ class RevisionRaiseTest {
     private final RaftCores rafts = new RaftCores();
     private final LoggedEntries log = new LoggedEntries(rafts);
     private final List<Entry> entries = List.of(
-            log.entry(put("before")),
             log.entry(RevisionRaise.entry(2, RAISED)),
             log.entry(put("between")),
             log.entry(RevisionRaise.entry(2, RAISED + 1_000)),
             log.entry(put("after")));
+    private final V2Store tree = new ReplicatedTrees(clock).create();
+    private final Membership membership = new Membership(() -> tree);
     private KeyValueState state;
 
     RevisionRaiseTest() throws Exception {
@@ -70,10 +71,25 @@ class RevisionRaiseTest {
 
     @Test
     void aReplayChangesNothing() throws Exception {
-        applier().apply(entries.subList(0, 3));
+        applier().apply(entries.subList(0, 2));
         state = state.reopened(clock);
         applier().apply(entries);
         assertIsRaisedOnce();
+    }
+
+    @Test
+    void aClusterThatHasServedKeepsItsHistory() throws Exception {
+        applier().apply(entries.subList(1, 4));
+        assertThat(state.keyValues.revision()).isEqualTo(4);
+        assertThat(state.keyValues.compactRevision()).isEqualTo(2);
+    }
+
+    @Test
+    void theLogIsCutAfterEachProposalAlsoInAReplay() throws Exception {
+        for (Entry entry : List.of(entries.get(0), entries.get(2), entries.get(0))) {
+            applier().apply(List.of(entry));
+            assertThat(membership.versions().takeSnapshotRequest()).isTrue();
+        }
     }
 
     @Test
@@ -98,19 +114,18 @@ class RevisionRaiseTest {
     private void assertIsRaisedOnce() throws Exception {
         assertThat(state.keyValues.compactRevision()).isEqualTo(RAISED);
         assertThat(state.keyValues.revision()).isEqualTo(RAISED + 2);
-        for (String key : List.of("restored", "before", "between", "after")) {
+        for (String key : List.of("restored", "between", "after")) {
             assertThat(state.get(key)).as(key).isEqualTo("v");
         }
     }
 
     private EntryApplier applier() throws IOException {
-        V2Store tree = new ReplicatedTrees(clock).create();
         Headers headers = new Headers(3, 1, () -> 2);
         ConfState alone = ConfState.of(List.of(1L), List.of());
         EntryApplier.State applied = new EntryApplier.State(
                 () -> state.store,
                 () -> tree,
-                new Membership(() -> tree),
+                membership,
                 ConsistentIndex.load(state.store, true),
                 new AppliedIndex(0),
                 new AppliedHashes(() -> state.keyValues),

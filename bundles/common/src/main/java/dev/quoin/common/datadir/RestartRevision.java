@@ -26,6 +26,9 @@ public final class RestartRevision {
     /** A clock that is this close to the epoch has not been set. */
     private static final long CLOCK_MIN = 100 * STEP;
 
+    /** The clock passes this in 50 seconds. It would need 14 hours for {@link #STEP}, and another restore in that time would go back. */
+    private static final long STEP_ON_THE_CLOCK = 1_000_000;
+
     private static final int KEY_BYTES = 17;
 
     private RestartRevision() {}
@@ -36,18 +39,27 @@ public final class RestartRevision {
      * @param latest the revision of the data
      */
     public static long alone(long latest, long wallMillis) {
-        long ofClock = (wallMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
+        long ofClock = ofClock(wallMillis);
         // Data that is ahead of the clock shows that the clock is behind, or that the cluster writes faster.
         return ofClock > Math.max(latest, CLOCK_MIN) && ofClock <= MAX ? ofClock : latest + STEP;
     }
 
     /**
      * Returns the revision for members that are restored separately. It depends on the data alone, so that all get the same. They replace it at
-     * their first start, unless one of them is etcd. A revision that has come from the clock gets no {@link #STEP}, which could take it past
-     * the clock for hours.
+     * their first start, unless one of them is etcd.
      */
     public static long separately(long latest) {
-        return latest + (latest > CLOCK_MIN ? 1 : STEP);
+        return latest + (latest > CLOCK_MIN ? STEP_ON_THE_CLOCK : STEP);
+    }
+
+    /** Whether {@link #separately} may have taken this revision past the clock, which then catches up within a minute. */
+    public static boolean isJustAheadOfClock(long revision, long wallMillis) {
+        long lead = revision - ofClock(wallMillis);
+        return lead >= 0 && lead <= STEP_ON_THE_CLOCK;
+    }
+
+    private static long ofClock(long wallMillis) {
+        return (wallMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
     }
 
     /**

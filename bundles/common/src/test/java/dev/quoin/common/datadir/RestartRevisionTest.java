@@ -26,10 +26,19 @@ class RestartRevisionTest {
     }
 
     @Test
-    void membersThatAreRestoredSeparatelyStayBehindTheClock() {
+    void membersThatAreRestoredSeparatelyAreSoonPassedByTheClock() {
         assertThat(RestartRevision.separately(7)).isEqualTo(1_000_000_007);
         long restoredAgain = RestartRevision.separately(RestartRevision.alone(7, NOW) + 5);
-        assertThat(RestartRevision.alone(restoredAgain, NOW + 1_000)).isEqualTo(RestartRevision.alone(7, NOW + 1_000));
+        assertThat(restoredAgain).isEqualTo(RestartRevision.alone(7, NOW) + 1_000_005);
+        assertThat(RestartRevision.isJustAheadOfClock(restoredAgain, NOW + 1_000))
+                .isTrue();
+        assertThat(RestartRevision.isJustAheadOfClock(restoredAgain, NOW + 51_000))
+                .isFalse();
+        assertThat(RestartRevision.isJustAheadOfClock(restoredAgain, NOW - 60_000))
+                .as("a clock that is wrong")
+                .isFalse();
+        assertThat(RestartRevision.alone(restoredAgain, NOW + 51_000))
+                .isEqualTo(RestartRevision.alone(7, NOW + 51_000));
     }
 
     @ParameterizedTest

@@ -216,7 +216,6 @@ public final class EntryApplier implements Applier {
         if (raised) {
             raised = false;
             reopener.reopen();
-            membership.versions().requestSnapshot();
             // This promotes the new lessor of the term's leader.
             begun = last.term();
         }
@@ -273,7 +272,7 @@ public final class EntryApplier implements Applier {
 
     private void applyRequest(StoreTxn txn, Entry entry) throws IOException, UnknownEntryException {
         boolean stored = entry.index() <= consistentIndex.get();
-        if (stored && !EntryCodec.isMembership(entry.data())) {
+        if (stored && !EntryCodec.reachesBeyondStore(entry.data())) {
             return;
         }
         long id = EntryCodec.requestId(entry.data());
@@ -286,12 +285,14 @@ public final class EntryApplier implements Applier {
             answers.add(() -> proposed.answer(id, Outcome.NOTHING));
             return;
         }
-        if (stored || (!awaited && request.hasRange())) {
+        if (RevisionRaise.isEntry(request)) {
+            raised = !stored && requests.raise(txn, request);
+            // Also without an effect: etcd and release 2.0.0 stop at such an entry in the log.
+            membership.versions().requestSnapshot();
+            answers.add(() -> proposed.answer(id, Outcome.NOTHING));
             return;
         }
-        if (RevisionRaise.isEntry(request)) {
-            raised = requests.raise(txn, request);
-            answers.add(() -> proposed.answer(id, Outcome.NOTHING));
+        if (stored || (!awaited && request.hasRange())) {
             return;
         }
         Outcome ofAuth = requests.applyAuth(txn, request, entry.index());

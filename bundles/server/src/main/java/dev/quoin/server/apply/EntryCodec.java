@@ -3,6 +3,7 @@ package dev.quoin.server.apply;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.membership.RevisionRaise;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -63,6 +64,11 @@ public final class EntryCodec {
     /** Whether the request in an entry has a field from {@link #MEMBERSHIP_FIELD_MIN} on, found without parsing it. */
     static boolean isMembership(byte[] data) throws IOException {
         return hasField(data, field -> field >= MEMBERSHIP_FIELD_MIN);
+    }
+
+    /** Whether an entry must be applied again although the store has it: it {@link #isMembership}, or it raises the revision. */
+    static boolean reachesBeyondStore(byte[] data) throws IOException {
+        return hasField(data, field -> field >= MEMBERSHIP_FIELD_MIN || field == RevisionRaise.FIELD);
     }
 
     /** Whether the request in an entry is of a kind that has a password or a token. */

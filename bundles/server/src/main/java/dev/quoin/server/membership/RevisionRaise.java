@@ -12,16 +12,16 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.util.List;
 
 /**
- * The entry that raises the revision of a restored cluster. Several members may propose one, and only the first has an effect.
+ * The entry that raises the revision of a restored cluster. Several members may propose one, and only the first has an effect, unless a write has preceded it.
  *
  * <p>It is a field that etcd does not have, so a member that cannot apply it stops, and does not go on with other revisions.
  */
 public final class RevisionRaise {
-    private static final int FIELD = 900;
+    public static final int FIELD = 900;
 
     private RevisionRaise() {}
 
-    /** @param restored the revision that the restore has marked as compacted */
+    /** @param restored the store's revision, which {@code raised} must exceed */
     public static InternalRaftRequest.Builder entry(long restored, long raised) {
         UnknownFieldSet.Field revisions = UnknownFieldSet.Field.newBuilder()
                 .addVarint(restored)
@@ -39,11 +39,10 @@ public final class RevisionRaise {
     /** Applies an {@link #entry}, and returns whether it has {@linkplain #write written} a revision. */
     public static boolean apply(StoreTxn txn, InternalRaftRequest request, MvccStore keyValues) {
         List<Long> revisions = request.getUnknownFields().getField(FIELD).getVarintList();
-        long raised = revisions.get(1);
-        if (keyValues.compactRevision() != revisions.get(0) || keyValues.revision() >= raised) {
+        if (keyValues.revision() != revisions.get(0)) {
             return false;
         }
-        write(txn, raised);
+        write(txn, revisions.get(1));
         return true;
     }
 

@@ -60,7 +60,7 @@ public final class SnapshotTaker implements AutoCloseable {
     private volatile SnapshotMetadata applied;
 
     /** Whether {@link #cutLog()} has asked for a snapshot that has not begun yet. Apply thread only. */
-    private boolean cutRequested;
+    private volatile boolean cutRequested;
 
     private volatile boolean closed;
 
@@ -153,6 +153,13 @@ public final class SnapshotTaker implements AutoCloseable {
     /** Asks for a snapshot with a checkpoint, so that no member has to replay the entries before it. The apply thread. */
     public void cutLog() {
         cutRequested = true;
+    }
+
+    /** Tries again a cut that has met a snapshot in progress, because an idle cluster has no further entry for that. Any thread. */
+    public void resumeCut(RaftLoop loop) {
+        if (cutRequested) {
+            loop.betweenApplies(() -> applied(applied.index(), applied.term(), applied.confState()));
+        }
     }
 
     private boolean due(long index) {

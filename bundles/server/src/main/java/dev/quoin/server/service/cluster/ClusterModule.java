@@ -97,6 +97,11 @@ public final class ClusterModule {
         publisher.publish(published);
     }
 
+    /** Whether the cluster was restored, and its revision is still undecided. Nothing may be written until then. */
+    public boolean awaitsRevision() {
+        return !restoredRevision.isDecided();
+    }
+
     /** See {@link RestoredRevision#whenDecided}. */
     public void whenRevisionDecided(Runnable serve) {
         restoredRevision.whenDecided(serve);

@@ -34,10 +34,13 @@ final class RestoredRevision {
     private static final long RETRY_MILLIS = 200;
     private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
 
+    /** The leader proposes first, because each proposal costs every member a checkpoint. */
+    private static final long FOLLOWER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** Members are usually started together, and one that is a little late may be etcd. */
     private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A member that is connected would get the entry, so it has to answer. After this time it counts as etcd. */
+    /** A member that is connected would get the entry, so it has to answer. After this time it counts as etcd, and the clock is not waited for either. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final MemberContext member;
@@ -46,6 +49,8 @@ final class RestoredRevision {
 
     /** {@link #NONE} unless the member has started on a restored store to which nothing was written. */
     private final long restored;
+
+    private volatile boolean kept;
 
     RestoredRevision(MemberContext member, RequestPipeline pipeline) throws BackendException {
         this.member = member;
@@ -66,8 +71,9 @@ final class RestoredRevision {
         }
     }
 
-    private boolean isDecided() {
-        return restored == NONE || member.keyValues().compactRevision() != restored;
+    /** A write shows that another member has kept the revision, and serves. Any thread. */
+    boolean isDecided() {
+        return restored == NONE || kept || member.keyValues().revision() != restored;
     }
 
     private void ask(long begun, Runnable serve) {
@@ -83,42 +89,39 @@ final class RestoredRevision {
     }
 
     private void decide(List<ClusterMember> others, Map<Long, PeerSoftware> answers, long begun, Runnable serve) {
-        long waited = member.clock().nanos() - begun;
+        long waited = member.clock().nanos() - begun - (member.loop().leading() ? 0 : FOLLOWER_NANOS);
+        long now = member.clock().wallMillis();
         Runnable again = () -> pipeline.timer().after(RETRY_MILLIS, () -> ask(begun, serve));
-        boolean waits = false;
+        boolean waits = waited < 0 || (waited < SILENT_NANOS && RestartRevision.isJustAheadOfClock(restored, now));
         for (ClusterMember other : others) {
             PeerSoftware software = answers.get(other.id());
             boolean connected = member.transport().activeSince(other.id()) != 0;
             if (software == null ? connected && waited >= SILENT_NANOS : !software.raisesRevision()) {
-                keep(other);
+                keep(other, software == null ? "unknown, because it does not answer" : software.release());
                 serve.run();
                 return;
             }
             waits |= software == null && (connected || waited < ABSENT_NANOS);
         }
-        if (waits) {
+        if (waits || isDecided()) {
             again.run();
-            return;
+        } else {
+            pipeline.proposals()
+                    .propose(
+                            RevisionRaise.entry(restored, RestartRevision.alone(restored, now)),
+                            outcome -> again.run());
         }
-        long raised = RestartRevision.alone(
-                member.keyValues().revision(), member.clock().wallMillis());
-        pipeline.proposals().propose(RevisionRaise.entry(restored, raised), outcome -> {
-            if (isDecided()) {
-                serve.run();
-            } else {
-                again.run();
-            }
-        });
     }
 
-    private void keep(ClusterMember other) {
+    private void keep(ClusterMember other, String release) {
         if (!isDecided()) {
             LOG.atWarn()
                     .addKeyValue("remote-member-name", other.name())
+                    .addKeyValue("remote-release", release)
                     .addKeyValue("revision", restored)
-                    .log(
-                            "the cluster keeps the revision of its restore, because a member is etcd or an earlier release;"
-                                    + " if clients have seen higher revisions, restore all members again with --bump-revision");
+                    .log("the cluster keeps the revision of its restore, because a member cannot agree on another;"
+                            + " if clients have seen higher revisions, restore all members again with --bump-revision");
         }
+        kept = true;
     }
 }

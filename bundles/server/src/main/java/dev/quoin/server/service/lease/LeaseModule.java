@@ -4,6 +4,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.server.proposal.CaughtUp;
 import dev.quoin.server.service.MemberContext;
 import dev.quoin.server.service.RequestPipeline;
+import java.util.function.BooleanSupplier;
 
 /** Builds the Lease service, runs lease expiry, and makes the lessor the primary one while this member leads. */
 public final class LeaseModule {
@@ -47,8 +48,12 @@ public final class LeaseModule {
         peerHandler = new LeaseHandler(member::lessor, caughtUp, renewals, pipeline.workers());
     }
 
-    /** Schedules the retries of renewals and the revocation of expired leases. */
-    public void start() {
+    /**
+     * Schedules the retries of renewals and the revocation of expired leases.
+     *
+     * @param keepsAll whether no lease may expire yet
+     */
+    public void start(BooleanSupplier keepsAll) {
         pipeline.scheduleEssential("lease renewals", RequestPipeline.POLL_MILLIS, renewalQueue::poll);
         LeaseExpiry expiry = new LeaseExpiry(
                 renewals.overdue(),
@@ -62,7 +67,7 @@ public final class LeaseModule {
                 member.meters());
         pipeline.scheduleEssential("lease expiry", LeaseExpiry.INTERVAL_MILLIS, () -> {
             // Nobody can renew a lease at a member that is apart, and its data has to stay as it is.
-            if (!pipeline.guard().isSuspended()) {
+            if (!pipeline.guard().isSuspended() && !keepsAll.getAsBoolean()) {
                 expiry.run();
             }
         });

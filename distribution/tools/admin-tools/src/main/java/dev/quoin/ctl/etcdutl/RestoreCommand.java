@@ -135,13 +135,14 @@ final class RestoreCommand extends OfflineCommand {
             member = source.copyAt(data, optional(walDirectory));
         }
         NewCluster cluster;
+        long latest;
         long revision;
         member.disk().delete(data.resolve(SCRATCH));
         try (StoredState state = open(file, source, member)) {
             DigestCheck digest = skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.start(source, file);
             try {
                 BackendSnapshot stored = new EditedDatabase(state.database());
-                long latest = Schema.latestRevision(stored);
+                latest = Schema.latestRevision(stored);
                 revision = raised(latest, bump, alone);
                 String chosen =
                         token != null ? token : alone ? RestoredToken.random() : RestoredToken.of(stored, revision);
@@ -163,9 +164,12 @@ final class RestoreCommand extends OfflineCommand {
                     + " and marked it as compacted, so that clients reload.");
         }
         if (bump.isEmpty() && !alone) {
+            long enough = Math.max(revision, raised(latest, bump, true)) - latest;
             err().println(
-                            "The members raise it again when they start, above all earlier revisions. If one of them will be etcd,"
-                                    + " they cannot: then restore all with the same --bump-revision and --mark-compacted.");
+                            "The members raise it again when they start, above all earlier revisions. etcd and Quoin 2.0 cannot:"
+                                    + " if a member will run one of them, restore every member with the same options --bump-revision="
+                                    + enough
+                                    + " --mark-compacted. Each restore prints another number, so give this one to all members.");
         }
         err().println("Restored " + file + " to " + data);
     }
