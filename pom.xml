@@ -1006,7 +1006,6 @@ floor = $<if;$<ours>;===;==>
         </property>
       </activation>
       <properties>
-        <test.compiler>-XX:+TieredCompilation</test.compiler>
         <excludedGroups/>
         <smoke.groups/>
         <test.plain>false</test.plain>

@@ -18,9 +18,9 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      # Some tests create namespaces.
-      options: --init --privileged
-    timeout-minutes: 60
+      # Some tests create namespaces, and containerd needs a directory that is no overlay itself.
+      options: --init --privileged --volume /tmp
+    timeout-minutes: 75
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       # The upgrade test builds the last release from the history.
@@ -112,7 +112,7 @@ jobs:
                 git grep -lF "$snapshot-SNAPSHOT" | xargs sed -i "s/$snapshot-SNAPSHOT/$snapshot/g"
                 git -c user.name=ci -c user.email= commit -qam "Try $snapshot"
               fi
-              distribution/release --output /tmp/release
+              distribution/release --trial --output /tmp/release
               itests/release/check /tmp/release
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
