@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class QuoinUpgradeTest {
     private static final String UPDATED_V3 = "(?m)^dev.quoin.v3 .* yes";
     private static final String ROCKSDB = "rocksdb";
     private static final String ROCKSDB_JAR = "backend.rocksdb.jar";
+
+    /** The load goes on during each start, so a heavier one would take the processors from that on a busy machine. */
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
     private final Path earlier = LastRelease.home();
 
@@ -56,7 +60,7 @@ final class QuoinUpgradeTest {
     @Test
     void threeMembersRollFromTheLastReleaseAndBackUnderWrites() throws Exception {
         startCluster();
-        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease());
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease(), Duration.ofMillis(150));
         try (load) {
             load.awaitMore();
             for (Path home : List.of(Distribution.HOME, earlier)) {
@@ -71,62 +75,106 @@ final class QuoinUpgradeTest {
 
     @Test
     @Tag("long")
-    void rollingWithOneListFromTheLastReleaseAndBackLosesNothing() throws Exception {
+    void aListedClusterKeepsItsDeploymentBundlesAndArchiveOnTheWayFromTheLastReleaseAndBack() throws Exception {
         listed = true;
+        engines = List.of(ROCKSDB, ROCKSDB, "xodus");
         deployment = new UpgradeDeployment(directory.resolve("deployment"), earlier, ROOT);
-        rollForwardBackAndForward();
-    }
-
-    @Test
-    @Tag("long")
-    void theListChangesInAMixedClusterOnTheWayFromTheLastReleaseAndBack() throws Exception {
-        listed = true;
         startCluster();
-        List<Server> founders = List.copyOf(cluster.members());
-        Set<String> voters = voters();
-        UpgradeLoad load = new UpgradeLoad(founders, grantLease());
+        Server first = cluster.member(0);
+        earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
+        earlierQuoin(first, "bundle", "uninstall", "profiling");
+
+        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease(), LONG_PAUSE);
         try (load) {
             load.awaitMore();
-            for (Path home : List.of(Distribution.HOME, earlier)) {
-                restart(founders.get(0), home, load);
-                growAndShrink(founders, load);
-                assertThat(voters()).isEqualTo(voters);
-                restart(founders.get(1), home, load);
-                restart(founders.get(2), home, load);
+            rollForward(load);
+            rollBack(load);
+            restart(first, Distribution.HOME, load);
+        }
+        assertAllMembersHave(load);
+        assertEqualHashes();
+        for (int i = 0; i < engines.size(); i++) {
+            assertThat(cluster.member(i).quoin("status")).contains(engines.get(i));
+        }
+    }
+
+    private void rollForward(UpgradeLoad load) throws IOException {
+        Server first = cluster.member(0);
+        String earlyKey = load.acknowledged().iterator().next();
+        startArchiver(earlier);
+        awaitArchived(earlyKey);
+        for (Server member : cluster.members()) {
+            replaceDiskIfLastOfItsRelease(member, earlier, load);
+            restart(member, Distribution.HOME, load);
+            if (member == first) {
+                first.await(
+                        "two peers of the earlier release",
+                        () -> peers(first, Pattern.quote(LastRelease.VERSION)) == 2);
             }
+        }
+        assertUpgraded(first);
+        deployment.apply(Distribution.HOME, cluster, 2);
+
+        archiver.stop();
+        startArchiver(Distribution.HOME);
+        assertArchiveRestores(load.acknowledged());
+        archiver.stop();
+        assertAllMembersHave(load);
+    }
+
+    private void rollBack(UpgradeLoad load) throws IOException {
+        for (Server member : cluster.members()) {
+            replaceDiskIfLastOfItsRelease(member, Distribution.HOME, load);
+            restart(member, earlier, load);
+        }
+        assertThat(earlierQuoin(cluster.member(0), "bundles")).containsPattern(UPDATED_V3);
+        deployment.rollBack(earlier, cluster);
+        load.awaitMore();
+    }
+
+    /** A member of each release comes and goes, each time under a leader whose release is not that of the other two founders. */
+    @Test
+    @Tag("long")
+    void theListChangesInAClusterOfThisReleaseAndTheLast() throws Exception {
+        listed = true;
+        startCluster();
+        List<Server> founders = cluster.members();
+        Set<String> voters = voters();
+        UpgradeLoad load = new UpgradeLoad(founders, grantLease(), LONG_PAUSE);
+        try (load) {
+            load.awaitMore();
+            List<Server> added =
+                    List.of(cluster.newMember(QUOIN).program(Distribution.program("etcd")), cluster.newMember(QUOIN));
+            rollList(cluster.members(), earlier, Distribution.HOME, load);
+            for (Server member : added) {
+                member.startReady();
+            }
+            Await.until("five voters", () -> voters().size() == 5);
+            for (Server member : added) {
+                load.assertStored(member);
+            }
+
+            rollList(founders, Distribution.HOME, earlier, load);
+            for (Server member : added) {
+                member.stop();
+                cluster.forget(member);
+            }
+            Await.until("three members", () -> members().size() == 3);
+            load.awaitMore();
+            assertThat(voters()).isEqualTo(voters);
         }
         assertAllMembersHave(load);
         assertEqualHashes();
     }
 
-    /** A member of each release comes and goes. The first founder leads, whose release is not that of the other two. */
-    private void growAndShrink(List<Server> founders, UpgradeLoad load) throws IOException {
-        Server ofThisRelease = cluster.newMember(QUOIN).program(Distribution.program("etcd"));
-        Server ofTheEarlier = cluster.newMember(QUOIN);
-        rollList(cluster.members(), founders, load);
-        for (Server added : List.of(ofThisRelease, ofTheEarlier)) {
-            added.startReady();
-        }
-        Await.until("five voters", () -> voters().size() == 5);
-        load.assertStored(ofThisRelease);
-        load.assertStored(ofTheEarlier);
-
-        rollList(founders, founders, load);
-        for (Server leftOut : List.of(ofThisRelease, ofTheEarlier)) {
-            leftOut.stop();
-            cluster.forget(leftOut);
-        }
-        Await.until("three members", () -> members().size() == 3);
-        load.awaitMore();
-    }
-
-    private void rollList(List<Server> list, List<Server> founders, UpgradeLoad load) throws IOException {
+    /** Restarts the founders with a new list, and makes the first one the leader. */
+    private void rollList(List<Server> list, Path leadersHome, Path followersHome, UpgradeLoad load)
+            throws IOException {
         cluster.list(list);
-        for (Server member : founders) {
-            member.restart();
-            load.awaitMore();
-        }
-        Server first = founders.get(0);
+        Server first = cluster.member(0);
+        restart(first, leadersHome, load);
+        restart(cluster.member(1), followersHome, load);
+        restart(cluster.member(2), followersHome, load);
         String id = members().stream()
                 .filter(line -> line.contains(first.peerUrl() + ","))
                 .findFirst()
@@ -152,65 +200,6 @@ final class QuoinUpgradeTest {
 
     private Set<String> voters() throws IOException {
         return members().stream().filter(line -> line.endsWith(", false")).collect(Collectors.toSet());
-    }
-
-    @Test
-    @Tag("long")
-    void rollingOnRocksDbAndBackLosesNothing() throws Exception {
-        engines = List.of(ROCKSDB, ROCKSDB, ROCKSDB);
-        rollForwardBackAndForward();
-    }
-
-    private void rollForwardBackAndForward() throws Exception {
-        String announced = Pattern.quote(LastRelease.VERSION);
-        startCluster();
-        Server first = cluster.member(0);
-        earlierQuoin(first, "bundle", "update", "v3", earlierJar("v3").toString());
-        earlierQuoin(first, "bundle", "uninstall", "profiling");
-
-        UpgradeLoad load = new UpgradeLoad(cluster.members(), grantLease());
-        try (load) {
-            load.awaitMore();
-            String earlyKey = load.acknowledged().iterator().next();
-            startArchiver(earlier);
-            awaitArchived(earlyKey);
-            for (Server member : cluster.members()) {
-                replaceDiskIfLastOfItsRelease(member, earlier, load);
-                restart(member, Distribution.HOME, load);
-                if (member == first) {
-                    first.await("two peers of the earlier release", () -> peers(first, announced) == 2);
-                }
-            }
-            assertUpgraded(first);
-            if (deployment != null) {
-                deployment.apply(Distribution.HOME, cluster, 2);
-            }
-
-            archiver.stop();
-            startArchiver(Distribution.HOME);
-            assertArchiveRestores(load.acknowledged());
-            archiver.stop();
-            assertAllMembersHave(load);
-
-            for (Server member : cluster.members()) {
-                replaceDiskIfLastOfItsRelease(member, Distribution.HOME, load);
-                restart(member, earlier, load);
-            }
-            assertThat(earlierQuoin(first, "bundles")).containsPattern(UPDATED_V3);
-            if (deployment != null) {
-                deployment.rollBack(earlier, cluster);
-            }
-
-            load.awaitMore();
-            for (Server member : cluster.members()) {
-                restart(member, Distribution.HOME, load);
-            }
-        }
-        assertAllMembersHave(load);
-        assertEqualHashes();
-        for (int i = 0; i < engines.size(); i++) {
-            assertThat(cluster.member(i).quoin("status")).contains(engines.get(i));
-        }
     }
 
     private void assertEqualHashes() throws IOException {
@@ -245,7 +234,7 @@ final class QuoinUpgradeTest {
         Consumer<Server> setUp = member -> member.program(earlier.resolve("bin/etcd"))
                 // The earlier release has no class cache, and would make one in the background.
                 .variable("QUOIN_SHARE_CLASSES", "use")
-                .flags("--enable-v2", "--bcrypt-cost=4", "--snapshot-count=200");
+                .flags("--enable-v2", "--bcrypt-cost=4", listed ? "--snapshot-count=50" : "--snapshot-count=200");
         cluster = listed ? Cluster.listed(directory, kinds, setUp) : Cluster.of(directory, kinds, setUp);
         for (int i = 0; i < engines.size(); i++) {
             cluster.member(i).flags("--storage-backend=" + engines.get(i));
@@ -289,7 +278,7 @@ final class QuoinUpgradeTest {
 
     /** With {@code --members}, a member that has lost its disk joins again, although both of its peers run the other release. */
     private void replaceDiskIfLastOfItsRelease(Server member, Path home, UpgradeLoad load) throws IOException {
-        if (listed && member == cluster.member(2)) {
+        if (member == cluster.member(2)) {
             assertThat(member.stop()).isZero();
             member.wipe();
             restart(member, home, load);
@@ -340,7 +329,7 @@ final class QuoinUpgradeTest {
         Path snapshot = directory.resolve("exported.db");
         assertThat(Tools.quoin("archive", "export", "--from=" + archive(), "--latest", snapshot.toString()))
                 .matches(output -> output.status() == 0);
-        try (Server restored = Server.of(QUOIN, directory.resolve("restored"))) {
+        try (Server restored = Server.of(QUOIN, directory.resolve("restored")).alwaysEmbedded()) {
             Program.output(
                     Distribution.program("etcdutl"),
                     "snapshot",

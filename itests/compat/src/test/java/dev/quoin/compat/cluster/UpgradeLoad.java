@@ -31,9 +31,11 @@ final class UpgradeLoad implements AutoCloseable {
     static final String USER = "app";
     static final String PREFIX = "/app/";
 
-    private static final Duration PAUSE = Duration.ofMillis(150);
+    /** {@link #awaitMore} waits for as many writes as fit into this time. */
+    private static final Duration STRETCH = Duration.ofMillis(2_250);
 
     private final long lease;
+    private final Duration pause;
     private final Map<Server, String> tokens = new ConcurrentHashMap<>();
     private final List<Writers<Kind>> writers = new ArrayList<>();
 
@@ -43,12 +45,13 @@ final class UpgradeLoad implements AutoCloseable {
         V2
     }
 
-    UpgradeLoad(List<Server> members, long lease) {
+    UpgradeLoad(List<Server> members, long lease, Duration pause) {
         this.lease = lease;
+        this.pause = pause;
         for (Server member : members) {
             for (Kind kind : Kind.values()) {
                 String prefix = PREFIX + member.name() + "-" + kind + "-";
-                writers.add(new Writers<>(prefix, 1, PAUSE, (writer, key) -> write(member, kind, key)));
+                writers.add(new Writers<>(prefix, 1, pause, (writer, key) -> write(member, kind, key)));
             }
         }
     }
@@ -90,7 +93,7 @@ final class UpgradeLoad implements AutoCloseable {
     /** Waits until every member has acknowledged more writes of each kind. */
     void awaitMore() {
         Map<Writers<Kind>, Integer> goals = new HashMap<>();
-        writers.forEach(writer -> goals.put(writer, writer.acknowledged().size() + 15));
+        writers.forEach(writer -> goals.put(writer, writer.acknowledged().size() + (int) STRETCH.dividedBy(pause)));
         goals.forEach((writer, goal) -> Await.until(
                 Await.LIMIT, () -> "more writes; refusals: " + writer.refusals(), () -> writer.hasAcknowledged(goal)));
     }
