@@ -25,8 +25,8 @@ class FaultRoundsTest {
     private static final int ROUNDS = Seeds.full() ? FAULTS.size() : 4;
     private static final int WARM_UP = 100;
 
-    /** Short, so that a client soon asks another member than one that is cut off. */
-    private static final long CALL_MILLIS_MAX = 1_500;
+    /** The time-out is short, so that a client soon asks another member than one that is cut off. */
+    private static final Workload.Pace PACE = new Workload.Pace(4, 1_500);
 
     private static final int AFTER = 200;
     private static final int MILLIS_MIN = 300;
@@ -80,7 +80,7 @@ class FaultRoundsTest {
     private static String round(Cluster cluster, Fault fault, String prefix, long seed) throws IOException {
         Random random = new Random(seed);
         List<Integer> ports = cluster.members().stream().map(Server::clientPort).toList();
-        try (Workload workload = Workload.start(prefix, cluster.revision(), seed, CALL_MILLIS_MAX, () -> ports)) {
+        try (Workload workload = Workload.start(prefix, cluster.revision(), seed, PACE, () -> ports)) {
             workload.awaitAcknowledged(WARM_UP);
             fault.strike(cluster, random);
             Await.millis(MILLIS_MIN + random.nextInt(MILLIS_SPREAD));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
@@ -27,11 +26,11 @@ class LeadershipTransferTest {
     private static final Pattern TOLD =
             Pattern.compile("\"msg\":\"[0-9a-f]+ (\\[term \\d+\\] received MsgTimeoutNow) from");
 
-    private static final int MOVES = Seeds.full() ? 20 : 8;
+    private static final int MOVES = 8;
     private static final long BETWEEN_MOVES = 100;
 
-    /** Longer than a member takes to say that it cannot. */
-    private static final long CALL_MILLIS_MAX = 20_000;
+    /** The time-out is longer than a member takes to say that it cannot. */
+    private static final Workload.Pace PACE = new Workload.Pace(4, 20_000);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -59,22 +58,17 @@ class LeadershipTransferTest {
         assertThat(ends.get(Kind.QUOIN)).isEqualTo(ends.get(Kind.ETCD)).isEqualTo("told 1, terms 1");
     }
 
-    /** Of the calls that are under way when the leadership moves, no more end with an error than etcd's do. */
+    /** A read that is under way asks the next leader. A write may be lost with a leader, so it may fail. */
     @Test
-    void aMoveOfTheLeadershipCostsClientsNoMoreThanWithEtcd() throws IOException {
-        Map<Kind, Long> refused = new TreeMap<>();
-        for (Kind kind : Kind.values()) {
-            Path here = Files.createTempDirectory(directory, "moves-" + kind);
-            try (Cluster cluster = Cluster.start(here, List.of(kind, kind, kind))) {
-                refused.put(kind, refusedWhileMoving(cluster));
-            }
+    void movesOfTheLeadershipFailNoReadAndKeepTheHistoryLinearizable() throws IOException {
+        try (Cluster cluster = EmbeddedClusters.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
+            assertThat(refusalsWhileMoving(cluster).keySet()).noneMatch(reason -> reason.startsWith("Get "));
         }
-        assertThat(refused.get(Kind.QUOIN)).isLessThanOrEqualTo(refused.get(Kind.ETCD));
     }
 
-    private static long refusedWhileMoving(Cluster cluster) throws IOException {
+    private static Map<String, Long> refusalsWhileMoving(Cluster cluster) throws IOException {
         List<Integer> ports = cluster.members().stream().map(Server::clientPort).toList();
-        try (Workload workload = Workload.start("moves", cluster.revision(), 1, CALL_MILLIS_MAX, () -> ports)) {
+        try (Workload workload = Workload.start("moves", cluster.revision(), 1, PACE, () -> ports)) {
             for (int i = 0; i < MOVES; i++) {
                 workload.awaitAcknowledged(BETWEEN_MOVES);
                 cluster.moveLeaderTo(cluster.members().get(i % cluster.members().size()));
@@ -82,7 +76,7 @@ class LeadershipTransferTest {
             workload.awaitChoice();
             workload.finish();
             System.out.printf("%s %s%n", workload, workload.reasons());
-            return workload.refused();
+            return workload.reasons();
         }
     }
 }

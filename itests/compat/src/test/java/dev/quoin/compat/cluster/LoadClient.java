@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** One client of a workload: one call after the other, to one member until that refuses. One thread. */
 final class LoadClient {
 
-    private static final long PAUSE_MILLIS = 4;
     private static final long PAUSE_AFTER_ERROR_MILLIS = 100;
     private static final int CALLS_TO_ONE_MEMBER = 200;
 
@@ -50,7 +49,7 @@ final class LoadClient {
     void run() throws IOException {
         while (!workload.stopping()) {
             boolean answered = call(next());
-            Await.millis(answered ? PAUSE_MILLIS : PAUSE_AFTER_ERROR_MILLIS);
+            Await.millis(answered ? workload.pace().pauseMillis() : PAUSE_AFTER_ERROR_MILLIS);
         }
         disconnect();
     }
@@ -87,7 +86,7 @@ final class LoadClient {
 
     private boolean call(Operation operation) {
         KVGrpc.KVBlockingStub member =
-                connected().keyValues().withDeadlineAfter(workload.callMillisMax(), TimeUnit.MILLISECONDS);
+                connected().keyValues().withDeadlineAfter(workload.pace().callMillisMax(), TimeUnit.MILLISECONDS);
         workload.onCall(number);
         Call call = workload.history().begin(number, operation);
         try {

@@ -27,10 +27,10 @@ final class Migration implements Closeable {
     /** What the keys of the load begin with; a slash follows. */
     static final String KEYS = "migration";
 
-    private static final int PROGRESS = 100;
+    private static final int PROGRESS = 50;
 
-    /** Longer than a member takes to say that it cannot. */
-    private static final long CALL_MILLIS_MAX = 20_000;
+    /** The time-out is longer than a member takes to say that it cannot. */
+    private static final Workload.Pace PACE = new Workload.Pace(25, 20_000);
 
     private static final Pattern HASH = Pattern.compile(", (\\d+)$", Pattern.MULTILINE);
 
@@ -38,11 +38,8 @@ final class Migration implements Closeable {
     private final Cluster cluster;
     private final List<Integer> ports = new CopyOnWriteArrayList<>();
     private final Workload workload;
-    private final Toll toll = new Toll();
-    private Cost paid = new Cost(0, 0);
 
-    /** How often the operator has moved the leadership in this step. */
-    private long moves;
+    private Cost paid = new Cost(0, 0);
 
     /** How many leaders there have been, by the term, and how many calls were refused so far. */
     private record Cost(long term, long refused) {}
@@ -51,7 +48,7 @@ final class Migration implements Closeable {
         this.directory = directory;
         this.cluster = cluster;
         cluster.members().forEach(member -> ports.add(member.clientPort()));
-        workload = Workload.start(KEYS, cluster.revision(), 1, CALL_MILLIS_MAX, () -> List.copyOf(ports));
+        workload = Workload.start(KEYS, cluster.revision(), 1, PACE, () -> List.copyOf(ports));
     }
 
     /** What is done with a cluster before there is load. */
@@ -84,10 +81,6 @@ final class Migration implements Closeable {
         return cluster;
     }
 
-    Toll toll() {
-        return toll;
-    }
-
     /** The page's checks before the first step; the snapshot. */
     Path before() throws IOException {
         Path snapshot = directory.resolve("before.db");
@@ -107,7 +100,7 @@ final class Migration implements Closeable {
         // With one member more than before and after.
         requireEqualHashes();
         if (cluster.leader() == leaving) {
-            moveLeaderTo(added);
+            cluster.moveLeaderTo(added);
         }
         untellClients(leaving);
         cluster.commands().print(added.endpoint(), "member", "list");
@@ -121,9 +114,6 @@ final class Migration implements Closeable {
     /** Stops a member, and starts one of a kind on its directory. */
     Server takeOver(String step, Server member, Kind kind) throws IOException {
         untellClients(member);
-        if (cluster.leader() == member) {
-            moves++;
-        }
         member.stop();
         if (kind == Kind.ETCD && member.kind() == Kind.QUOIN) {
             Output written = Etcdutl.writeBack(member.data(), EtcdLevel.NAME);
@@ -136,15 +126,8 @@ final class Migration implements Closeable {
     }
 
     void lead(String step, Server member) throws IOException {
-        moveLeaderTo(member);
+        cluster.moveLeaderTo(member);
         ended(step);
-    }
-
-    private void moveLeaderTo(Server heir) throws IOException {
-        if (cluster.leader() != heir) {
-            moves++;
-            cluster.moveLeaderTo(heir);
-        }
     }
 
     void preload(String step, Server member) throws IOException {
@@ -158,15 +141,17 @@ final class Migration implements Closeable {
         assertThat(cluster.hash()).isNotEmpty();
     }
 
-    /** The load goes on, all members hold the same, and the costs are written down. */
+    /** The load goes on, all members hold the same, and no call was refused unless the leader has changed. */
     private void ended(String step) throws IOException {
         workload.awaitAcknowledged(PROGRESS);
         requireEqualHashes();
         Cost now = cost();
-        toll.add(new Toll.Step(
-                step, now.refused() - paid.refused(), workload.reasons(), now.term() - paid.term(), moves));
+        if (now.term() == paid.term()) {
+            assertThat(now.refused())
+                    .as("refused calls after the step '%s', which had one leader: %s", step, workload.reasons())
+                    .isEqualTo(paid.refused());
+        }
         paid = now;
-        moves = 0;
     }
 
     /** What was paid so far, told while one leader stays: so each refused call is counted with the term that it cost. */

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -20,34 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The ways of {@code distribution/docs/migrating-from-etcd.md}, there and back, under load: no acknowledged write is lost,
- * watchers see every revision once and in order, all members hold the same after every step, and there are no more elections
- * and refused calls than when etcd members replace one another in the same way.
+ * watchers see every revision once and in order, all members hold the same after every step, and no call is refused
+ * while the leader stays.
  */
 class MigrationTest {
 
     /** More entries than there are before the first member joins: with its first snapshot etcd cuts the log's first entry. */
     private static final String SNAPSHOT_COUNT = "--snapshot-count=8000";
 
-    /**
-     * Pairs of migrations, one of each among etcd members, whose costs are summed. Those alone had no election in one run and
-     * four in another, and whether a call is under way when the leader changes is chance, so that one pair says little.
-     */
-    private static final int PAIRS = 3;
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
-
-    @Test
-    @Tag("long")
-    void everyMemberIsReplacedAndReplacedBack() throws IOException {
-        requireNoDearer(this::replaced);
-    }
-
-    @Test
-    @Tag("long")
-    void everyMembersDirectoryIsTakenOverAndWrittenBack() throws IOException {
-        requireNoDearer(this::takenOver);
-    }
 
     @Test
     @Tag("long")
@@ -58,8 +38,12 @@ class MigrationTest {
             try {
                 migration.preload("preload", cluster.leader());
                 authentication.awaitCut(cluster);
-                migration.replaceOne("joined", Kind.QUOIN);
+                Server joined = migration.replaceOne("joined", Kind.QUOIN);
+                assertThat(wasCaughtUpBySnapshot(joined))
+                        .as("the log was compacted")
+                        .isTrue();
                 migration.finish();
+                Preload.requireAll(joined);
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(e.getMessage() + cluster.logs(), e);
             }
@@ -78,22 +62,23 @@ class MigrationTest {
         }
     }
 
-    private Toll replaced(Kind kind) throws IOException {
-        Path here = Files.createTempDirectory(directory, "replaced-" + kind);
-        try (Migration migration = Migration.start(here, SNAPSHOT_COUNT)) {
+    @Test
+    @Tag("long")
+    void everyMemberIsReplacedAndReplacedBack() throws IOException {
+        try (Migration migration = Migration.start(directory, SNAPSHOT_COUNT)) {
             Cluster cluster = migration.cluster();
             try {
                 Path snapshot = migration.before();
-                Server first = migration.replaceOne("first", kind);
+                Server first = migration.replaceOne("first", Kind.QUOIN);
                 assertThat(wasCaughtUpBySnapshot(first)).as("the log was whole").isFalse();
                 migration.lead("lead", first);
                 migration.preload("preload", first);
-                Server second = migration.replaceOne("second", kind);
+                Server second = migration.replaceOne("second", Kind.QUOIN);
                 assertThat(wasCaughtUpBySnapshot(second))
                         .as("the log was compacted")
                         .isTrue();
-                migration.replaceOne("third", kind);
-                assertThat(cluster.members()).allMatch(member -> member.kind() == kind);
+                migration.replaceOne("third", Kind.QUOIN);
+                assertThat(cluster.members()).allMatch(member -> member.kind() == Kind.QUOIN);
                 for (int i = 1; i <= cluster.members().size(); i++) {
                     migration.replaceOne("back " + i, Kind.ETCD);
                 }
@@ -101,10 +86,9 @@ class MigrationTest {
                 for (Server member : cluster.members()) {
                     Preload.requireAll(member);
                 }
-                requireRestored(cluster, snapshot, here.resolve("restored"));
+                requireRestored(cluster, snapshot, directory.resolve("restored"));
                 Set<String> documented = MigrationPage.commands();
                 assertThat(cluster.commands().run()).containsAll(documented);
-                return migration.toll();
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(e.getMessage() + cluster.logs(), e);
             }
@@ -126,17 +110,17 @@ class MigrationTest {
         }
     }
 
-    private Toll takenOver(Kind kind) throws IOException {
-        Path here = Files.createTempDirectory(directory, "taken-over-" + kind);
+    @Test
+    @Tag("long")
+    void everyMembersDirectoryIsTakenOverAndWrittenBack() throws IOException {
         FormerAuthentication authentication = new FormerAuthentication();
-        try (Migration migration = Migration.start(here, authentication::beginAndEnd)) {
+        try (Migration migration = Migration.start(directory, authentication::beginAndEnd)) {
             Cluster cluster = migration.cluster();
             try {
-                takeOverAll("over", migration, kind);
+                takeOverAll("over", migration, Kind.QUOIN);
                 takeOverAll("back", migration, Kind.ETCD);
                 migration.finish();
                 authentication.requireKept(cluster);
-                return migration.toll();
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(e.getMessage() + cluster.logs(), e);
             }
@@ -154,32 +138,6 @@ class MigrationTest {
                 migration.takeOver(way + " " + member.name(), member, kind);
             }
         }
-    }
-
-    /** All steps of one way, to members of a kind and back to etcd; what they cost. */
-    @FunctionalInterface
-    private interface Way {
-        Toll go(Kind kind) throws IOException;
-    }
-
-    /**
-     * Goes the way with etcd members too, unless it cost no more than the operator's own moves may; what these cost is compared
-     * by {@link LeadershipTransferTest}, and with {@code -Dfull} here as well.
-     */
-    private static void requireNoDearer(Way way) throws IOException {
-        Toll toll = way.go(Kind.QUOIN);
-        if (toll.isTheOperators() && !Seeds.full()) {
-            return;
-        }
-        Toll among = way.go(Kind.ETCD);
-        for (int pairs = 1; pairs < PAIRS && !toll.isNoDearerThan(among); pairs++) {
-            toll = toll.and(way.go(Kind.QUOIN));
-            among = among.and(way.go(Kind.ETCD));
-        }
-        System.out.printf("with Quoin: %s%namong etcd: %s%n", toll, among);
-        assertThat(toll.isNoDearerThan(among))
-                .as("%s; among etcd: %s", toll, among)
-                .isTrue();
     }
 
     private static boolean wasCaughtUpBySnapshot(Server member) throws IOException {

@@ -25,13 +25,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Concurrent clients on keys of their own, watchers of all keys, and the history of what they were told. */
 final class Workload implements AutoCloseable {
 
-    static final int CLIENTS = 5;
+    private static final int CLIENTS = 5;
     static final int WATCHERS = 3;
     private static final int KEYS = 4;
     private static final long END_SECONDS = 60;
 
     private final String prefix;
-    private final long callMillisMax;
+    private final Pace pace;
     private final History history = new History();
     private final WatchLog watched = new WatchLog();
     private final long firstRevision;
@@ -56,10 +56,13 @@ final class Workload implements AutoCloseable {
         List<Integer> now();
     }
 
-    private Workload(String prefix, long firstRevision, long callMillisMax, Ports ports) {
+    /** How long a client pauses after an answer, and how long it waits for one. */
+    record Pace(long pauseMillis, long callMillisMax) {}
+
+    private Workload(String prefix, long firstRevision, Pace pace, Ports ports) {
         this.prefix = prefix;
         this.firstRevision = firstRevision;
-        this.callMillisMax = callMillisMax;
+        this.pace = pace;
         this.ports = ports;
     }
 
@@ -68,10 +71,9 @@ final class Workload implements AutoCloseable {
      *
      * @param prefix of their keys; it must be new
      * @param revision the store's, before
-     * @param callMillisMax how long a client waits for an answer
      */
-    static Workload start(String prefix, long revision, long seed, long callMillisMax, Ports ports) {
-        Workload workload = new Workload(prefix, revision + 1, callMillisMax, ports);
+    static Workload start(String prefix, long revision, long seed, Pace pace, Ports ports) {
+        Workload workload = new Workload(prefix, revision + 1, pace, ports);
         for (int i = 0; i < WATCHERS; i++) {
             WatchClient watcher = new WatchClient(workload, workload.watched, i, revision + 1, seed * WATCHERS + i);
             workload.watchers.add(workload.threads.submit(() -> {
@@ -106,8 +108,8 @@ final class Workload implements AutoCloseable {
         return prefix + "/" + number % KEYS;
     }
 
-    long callMillisMax() {
-        return callMillisMax;
+    Pace pace() {
+        return pace;
     }
 
     List<Integer> ports() {
