@@ -73,7 +73,7 @@ class DifferentialApplyTest {
         log.write(etcdData, count);
         log.write(quoinData, count);
         try (Server quoin = Server.of(Server.Kind.QUOIN, quoinData)
-                        .embedded()
+                        .alwaysEmbedded()
                         .tinyThresholds(seed % 4 == 0 ? 0 : seed)
                         .at(log.release())
                         .launch("--bcrypt-cost=4");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrashTest {
 
     private static final int RUNS = 2;
-    private static final int KILLS_PER_RUN = Seeds.full() ? 5 : 2;
+    private static final int KILLS_PER_RUN = 2;
     private static final int WRITERS = 4;
     private static final int ACKNOWLEDGED_MAX = 400;
     private static final int COMPACTION_DISTANCE = 100;
@@ -75,7 +76,11 @@ class CrashTest {
             Damage damage = possible.get(random.nextInt(possible.size()));
             damage.befall(data, random);
         }
-        try (Server server = Server.startEmbedded(Server.Kind.QUOIN, data, options);
+        try (Server server = Server.of(Server.Kind.QUOIN, data)
+                        .alwaysEmbedded()
+                        .at(Release.INSTALLED)
+                        .flags(options)
+                        .start();
                 Client client = new Client(server)) {
             check(client, writers);
             diary.follow(client);

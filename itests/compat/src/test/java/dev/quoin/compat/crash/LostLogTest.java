@@ -8,6 +8,7 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -17,8 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,7 @@ class LostLogTest {
     @Test
     void isBootstrappedAgainAfterAKillBeforeItsFirstEntry(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
-        try (Server server = Server.start(Server.Kind.QUOIN, data)) {
+        try (Server server = embedded(data).start()) {
             server.stop();
         }
         Path wal = data.resolve("member").resolve("wal");
@@ -48,7 +47,7 @@ class LostLogTest {
         }
         Damage.deleteTree(data);
         logs.create(wal, metadata).close();
-        try (Server server = Server.start(Server.Kind.QUOIN, data)) {
+        try (Server server = embedded(data).start()) {
             assertThat(server.etcdctl("put", "a", "b").text()).isEqualTo("OK\n");
         }
     }
@@ -68,19 +67,17 @@ class LostLogTest {
         }
         assertThat(data.resolve("member/wal/0000000000000000-0000000000000000.wal"))
                 .doesNotExist();
-        try (Server server = Server.start(Server.Kind.QUOIN, data, options);
+        try (Server server = embedded(data, options).start();
                 Client client = new Client(server)) {
             assertThat(client.keyValues()
                             .range(RangeRequest.newBuilder().setKey(KEY).build())
                             .getKvs(0)
                             .getValue())
                     .isEqualTo(value(VALUES));
-            server.kill();
         }
         deleteCheckpoints(data.resolve("member").resolve("snap"));
-        try (Server server = Server.launch(Server.Kind.QUOIN, data, Map.of(), options)) {
-            assertThat(server.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(server.process().exitValue()).isEqualTo(1);
+        try (Server server = embedded(data, options).launch()) {
+            assertThat(server.awaitExit()).isEqualTo(1);
             assertThat(server.log())
                     .contains("entries that the log no longer holds")
                     .contains("restore the backend directory or a snapshot")
@@ -109,13 +106,20 @@ class LostLogTest {
             }
             server.kill();
         }
-        try (Server server = Server.start(Server.Kind.QUOIN, data, options)) {
+        try (Server server = embedded(data, options).start()) {
             assertThat(server.etcdctl("get", "key", "--prefix", "--keys-only")
                             .text()
                             .lines())
                     .filteredOn(line -> !line.isEmpty())
                     .hasSize(keys);
         }
+    }
+
+    private static Server embedded(Path data, String... options) {
+        return Server.of(Server.Kind.QUOIN, data)
+                .alwaysEmbedded()
+                .at(Release.INSTALLED)
+                .flags(options);
     }
 
     /** The highest index that a file of this kind has in its name, or 0. */

@@ -8,7 +8,7 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
-import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -18,8 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,7 @@ class RepairedLogTest {
     void losesNothingWhereTheBackendHasWhatTheRecordDid(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         put(data, 0);
-        for (int round = 1; round <= (Seeds.full() ? 3 : 1); round++) {
+        for (int round = 1; round <= 2; round++) {
             LogSegment segment = LogSegment.newest(data);
             segment.damage(segment.entries() * round / 5);
             List<KeyValue> before = put(data, round);
@@ -92,9 +90,8 @@ class RepairedLogTest {
         put(data, 0, options);
         LogSegment segment = LogSegment.newest(data);
         segment.damage(entry);
-        try (Server server = Server.launch(Server.Kind.QUOIN, data, Map.of(), options)) {
-            assertThat(server.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(server.process().exitValue()).isEqualTo(1);
+        try (Server server = embedded(data, options).launch()) {
+            assertThat(server.awaitExit()).isEqualTo(1);
             assertThat(server.log())
                     .contains(why)
                     .contains("remove this member and add it again with an empty --data-dir")
@@ -106,7 +103,7 @@ class RepairedLogTest {
 
     /** Starts the member, puts more keys, gives all and stops it. */
     private static List<KeyValue> put(Path data, int round, String... options) throws Exception {
-        try (Server server = Server.start(Server.Kind.QUOIN, data, options);
+        try (Server server = embedded(data, options).start();
                 Client client = new Client(server)) {
             for (int i = 0; i < KEYS; i++) {
                 client.keyValues()
@@ -119,6 +116,13 @@ class RepairedLogTest {
             server.stop();
             return all;
         }
+    }
+
+    private static Server embedded(Path data, String... options) {
+        return Server.of(Server.Kind.QUOIN, data)
+                .alwaysEmbedded()
+                .at(Release.INSTALLED)
+                .flags(options);
     }
 
     private static List<KeyValue> all(Client client) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
@@ -14,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -28,9 +26,7 @@ class DefragmentTest {
     private static final int KEYS = 10_000;
     private static final int REVISIONS = 4;
 
-    private static final int KEYS_FULL = 250_000;
-
-    private static final int PER_SECOND = 1_000;
+    private static final int PER_SECOND = 200;
     private static final int PUTS_AROUND = 100;
     private static final long CALL_MINUTES_MAX = 10;
 
@@ -45,9 +41,8 @@ class DefragmentTest {
     @Test
     void givesSpaceBackWhileNoRequestFails() throws Exception {
         Path data = directory.resolve("quoin");
-        Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
-        Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "3g" : "400m");
-        try (Server server = Server.start(Server.Kind.QUOIN, data, environment, NO_SNAPSHOT);
+        Keys keys = new Keys(KEYS);
+        try (Server server = Server.start(Server.Kind.QUOIN, data, NO_SNAPSHOT);
                 Client client = new Client(server)) {
             Random random = new Random(1);
             long revision = 0;

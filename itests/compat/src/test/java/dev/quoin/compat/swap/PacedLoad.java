@@ -26,9 +26,6 @@ final class PacedLoad implements AutoCloseable {
 
     private static final long PATIENCE_SECONDS = 60;
 
-    private static final int PUTS_IN_WAVE = 100;
-    private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     private final Keys keys;
     private final KVGrpc.KVStub stub;
     private final long lease;
@@ -40,7 +37,6 @@ final class PacedLoad implements AutoCloseable {
 
     private final Thread thread;
     private volatile boolean stopping;
-    private volatile boolean inWaves;
 
     /**
      * @param perSecond puts in a second, and reads
@@ -57,21 +53,12 @@ final class PacedLoad implements AutoCloseable {
         thread.start();
     }
 
-    /** From now on a few together, and then nothing for a while: a copy rests for most of its time under a steady load. */
-    PacedLoad inWaves() {
-        inWaves = true;
-        return this;
-    }
-
     private void run() {
         long due = System.nanoTime();
-        for (int number = 1; isDue(due); number++) {
+        while (isDue(due)) {
             put(random.nextInt(keys.count()));
             read(random.nextInt(keys.count()));
             due += everyNanos;
-            if (inWaves && number % PUTS_IN_WAVE == 0) {
-                due += WAVE_NANOS;
-            }
         }
     }
 

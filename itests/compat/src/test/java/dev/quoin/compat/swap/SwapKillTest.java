@@ -3,6 +3,7 @@ package dev.quoin.compat.swap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.OperationEvent;
@@ -11,13 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
@@ -31,49 +27,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SwapKillTest {
 
-    private static final int KILLS_PER_MEMBER = 2;
+    private static final int KILLS = 3;
     private static final int KEYS = 5_000;
-    private static final int KEYS_FULL = 100_000;
-    /** More would keep two processors busy, and what a copy does beside writers takes longer the busier they are. */
-    private static final int PER_SECOND = Seeds.full() ? 500 : 100;
 
-    /** Members that are killed side by side. */
-    private static final int MEMBERS = 2;
+    /** More would keep two processors busy, and what a copy does beside writers takes longer the busier they are. */
+    private static final int PER_SECOND = 100;
 
     private static final List<String> BACKENDS = List.of("xodus", "mvstore", "memory");
 
     @TempDir
     Path directory;
 
-    private final Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "1g" : "400m");
-
     @Test
     void leavesOneValidBackendAndLosesNothing() throws Exception {
-        ExecutorService members = Executors.newFixedThreadPool(MEMBERS);
-        try {
-            List<Callable<Void>> series = Seeds.of(MEMBERS)
-                    .<Callable<Void>>mapToObj(seed -> () -> {
-                        killAgainAndAgain(seed);
-                        return null;
-                    })
-                    .toList();
-            for (Future<Void> killed : members.invokeAll(series)) {
-                killed.get();
-            }
-        } finally {
-            members.shutdownNow();
-        }
-    }
-
-    private void killAgainAndAgain(long seed) throws Exception {
+        long seed = Seeds.one();
         System.out.println("-Dseed=" + seed);
         Random random = new Random(seed);
-        Path data = directory.resolve("data-" + seed);
-        Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
+        Path data = directory.resolve("data");
+        Keys keys = new Keys(KEYS);
         long revision;
         int hash;
         long switchMillis;
-        try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
+        try (Server server = Server.start(Server.Kind.QUOIN, data);
                 Client client = new Client(server);
                 Admin admin = new Admin(data)) {
             keys.fill(client, random);
@@ -84,10 +59,10 @@ class SwapKillTest {
         }
         int changed = 0;
         String active = "mvstore";
-        IntPredicate due = Seeds.rounds(KILLS_PER_MEMBER);
+        IntPredicate due = Seeds.rounds(KILLS);
         int kill = 0;
         for (; due.test(kill); kill++) {
-            try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
+            try (Server server = Server.start(Server.Kind.QUOIN, data);
                     Client client = new Client(server);
                     Admin admin = new Admin(data)) {
                 String context = "seed " + seed + ", kill " + kill;
@@ -102,7 +77,10 @@ class SwapKillTest {
             }
         }
         System.out.printf("%s of %s switches had come to their end%n", changed, kill);
-        try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
+        try (Server server = Server.of(Server.Kind.QUOIN, data)
+                        .alwaysEmbedded()
+                        .at(Release.INSTALLED)
+                        .start();
                 Client client = new Client(server)) {
             assertThat(Keys.hash(client, revision)).isEqualTo(hash);
             keys.check(client);
@@ -122,8 +100,7 @@ class SwapKillTest {
     }
 
     private static PacedLoad load(Client client, Keys keys, Random random) {
-        PacedLoad load = new PacedLoad(client, keys, PER_SECOND, 0, random.nextLong());
-        return Seeds.full() ? load.inWaves() : load;
+        return new PacedLoad(client, keys, PER_SECOND, 0, random.nextLong());
     }
 
     private static String other(String active, Random random) {

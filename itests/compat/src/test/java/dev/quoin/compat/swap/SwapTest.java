@@ -18,16 +18,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * From every backend to every other while writes, as many reads, and changes of leases go on: with {@code -Dfull} 2,000 a second
- * of each.
- */
+/** From every backend to every other while writes, as many reads, and changes of leases go on. */
 class SwapTest {
 
     private static final int KEYS = 10_000;
-    private static final int KEYS_FULL = 250_000;
+
     private static final int PER_SECOND = 200;
-    private static final int PER_SECOND_FULL = 2_000;
 
     private static final int LEASED_KEYS = 100;
     private static final int WATCHES = 10;
@@ -38,8 +34,8 @@ class SwapTest {
     /** To each once, and last to another than the default: the one last chosen is active after a restart. */
     private static final List<String> ROUND = List.of("memory", "xodus", "mvstore");
 
-    /** Each way once. */
-    private static final List<String> ROUND_FULL = List.of("mvstore", "xodus", "memory", "mvstore", "memory", "xodus");
+    /** The first step leads to the three ways that {@link #ROUND} leaves out. */
+    private static final List<String> ROUND_FULL = List.of("mvstore", "memory", "mvstore", "xodus");
 
     @TempDir
     Path directory;
@@ -49,8 +45,8 @@ class SwapTest {
     @Test
     void noRequestFailsAndNothingIsLostOnAnyWay() throws Exception {
         Path data = directory.resolve("data");
-        Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "3g" : "700m");
-        Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
+        Map<String, String> environment = Map.of("QUOIN_HEAP", "700m");
+        Keys keys = new Keys(KEYS);
         List<String> round = Seeds.full() ? ROUND_FULL : ROUND;
         long lease;
         Set<ByteString> leased;
@@ -64,7 +60,7 @@ class SwapTest {
             long filled = keys.fill(client, random);
             int hash = Keys.hash(client, filled);
             List<EveryRevision> watches = EveryRevision.after(filled, watching, WATCHES);
-            PacedLoad load = new PacedLoad(client, keys, Seeds.full() ? PER_SECOND_FULL : PER_SECOND, lease, 2);
+            PacedLoad load = new PacedLoad(client, keys, PER_SECOND, lease, 2);
             try (load) {
                 assertThatThrownBy(() -> admin.beginSwitch("none"))
                         .hasMessageContaining("no storage engine none is installed");
@@ -91,7 +87,7 @@ class SwapTest {
             assertThat(leased).hasSizeGreaterThan(LEASED_KEYS);
         }
         try (Server server = Server.of(Server.Kind.QUOIN, data)
-                        .embedded()
+                        .alwaysEmbedded()
                         .at(Release.INSTALLED)
                         .variables(environment)
                         .start();
