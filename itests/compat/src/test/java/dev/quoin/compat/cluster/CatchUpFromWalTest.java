@@ -6,7 +6,6 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Release;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
@@ -20,8 +19,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A follower of etcd gets the entries that a leader of Quoin no longer has in memory. */
 class CatchUpFromWalTest {
 
-    /** More than the leader's cache of 8 MiB, and with {@code -Dfull} more than a segment of its WAL. */
-    private static final int MISSED_BYTES = Seeds.full() ? 80_000_000 : 12_000_000;
+    /** More than the leader's cache of 8 MiB. */
+    private static final int MISSED_BYTES = 12_000_000;
+
+    /** More than a segment of the leader's WAL. The follower's release makes no difference to that, so only the newest misses as much. */
+    private static final int MISSED_BYTES_OF_NEWEST = 80_000_000;
 
     private static final int LARGE_BYTES = 500_000;
 
@@ -31,23 +33,24 @@ class CatchUpFromWalTest {
     @ParameterizedTest
     @MethodSource("dev.quoin.itests.support.Release#tested")
     void anEtcdCatchesUpFromTheWalWithoutASnapshot(Release release) throws IOException {
+        int missed = release.equals(Release.NEWER.getLast()) ? MISSED_BYTES_OF_NEWEST : MISSED_BYTES;
         try (Cluster cluster = Cluster.of(
                         directory,
                         List.of(Kind.QUOIN),
-                        member -> member.embedded()
+                        member -> member.alwaysEmbedded()
                                 .at(release)
                                 .flags("--snapshot-count=20", "--strict-reconfig-check=false"))
                 .start()) {
             Server leader = cluster.member(0);
             // A follower gets the entries while they are smaller than the store.
-            write(leader, "before", MISSED_BYTES / 12);
+            write(leader, "before", missed / 12);
             // As a learner, because the leader must go on without it.
             Server etcd = cluster.announceLearner(Kind.ETCD, leader);
             cluster.startAnnounced(etcd);
             etcd.awaitLine("published local member to cluster through raft");
             etcd.stop();
 
-            write(leader, "missed", MISSED_BYTES);
+            write(leader, "missed", missed);
             Await.until("a snapshot of the leader", () -> leader.printed("saved snapshot"));
             etcd.launch();
             cluster.promote(etcd, leader);

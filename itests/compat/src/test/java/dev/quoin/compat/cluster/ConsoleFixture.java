@@ -40,7 +40,7 @@ abstract class ConsoleFixture {
         return Server.of(QUOIN, directory.resolve(name))
                 .named(name)
                 .at(Release.INSTALLED)
-                .embedded()
+                .alwaysEmbedded()
                 .flags("--enable-console", "--bcrypt-cost=4");
     }
 

@@ -70,6 +70,9 @@ class ConsoleFlowsTest {
         server.flags("--listen-client-urls=" + server.endpoint() + "," + url, "--advertise-client-urls=" + url)
                 .flags("--auto-tls", "--enable-console", "--bcrypt-cost=4", "--auth-token-ttl=3600")
                 .flags("--strict-reconfig-check=false");
+        if (!server.name().equals("m1")) {
+            server.alwaysEmbedded();
+        }
     }
 
     @AfterEach

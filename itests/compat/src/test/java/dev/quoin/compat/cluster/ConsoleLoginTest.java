@@ -19,7 +19,7 @@ class ConsoleLoginTest {
     void showsTheTokensUserAndAsksAgainWhenItExpires(@TempDir Path directory) throws Exception {
         try (MockIssuer issuer = new MockIssuer();
                 Server member = issuer.trustedBy(Server.of(Server.Kind.QUOIN, directory.resolve("data")))
-                        .embedded()
+                        .alwaysEmbedded()
                         .flags("--enable-console", "--bcrypt-cost=4")
                         .startReady();
                 Browser browser = new Browser(directory)) {

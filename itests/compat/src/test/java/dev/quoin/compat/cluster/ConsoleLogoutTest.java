@@ -52,7 +52,7 @@ final class ConsoleLogoutTest {
     @Test
     void endsAJwtOnAMemberThatGetsASnapshotInPlaceOfTheLogout(@TempDir Path directory) throws Exception {
         Path key = Files.writeString(directory.resolve("jwt.key"), "a secret of at least thirty-two bytes");
-        Consumer<Server> setUp = server -> server.embedded()
+        Consumer<Server> setUp = server -> server.alwaysEmbedded()
                 .flags(
                         "--enable-console",
                         "--bcrypt-cost=4",
@@ -92,7 +92,7 @@ final class ConsoleLogoutTest {
         if (server.name().equals("m3")) {
             server.program(LastRelease.home().resolve("bin/etcd"));
         } else if (server.kind() == QUOIN) {
-            server.embedded().flags("--enable-console");
+            server.alwaysEmbedded().flags("--enable-console");
         }
     }
 }

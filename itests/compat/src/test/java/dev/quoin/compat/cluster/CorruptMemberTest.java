@@ -72,9 +72,10 @@ class CorruptMemberTest {
     @ParameterizedTest
     @CsvSource({"3.5, false", "3.6, true"})
     void theCheckAtCompactionsRaisesTheAlarm(String level, boolean namesMembers) throws IOException {
-        try (Cluster cluster = Cluster.start(
+        try (Cluster cluster = EmbeddedClusters.start(
                 directory,
                 List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN),
+
                 // Comes after the harness's own; of a flag that is given twice the last one counts.
                 "--compatibility-level=" + level,
                 "--experimental-compact-hash-check-enabled",

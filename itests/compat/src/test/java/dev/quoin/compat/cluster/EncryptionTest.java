@@ -66,15 +66,21 @@ class EncryptionTest {
     void noStepOfAClustersLifeWritesClearText() throws IOException {
         keys("k1", "k1");
         try (Cluster cluster = Cluster.of(
-                        directory.resolve("cluster"),
-                        Collections.nCopies(3, Kind.QUOIN),
-                        member -> member.flags(keyFlag(), "--snapshot-count=100"))
+                        directory.resolve("cluster"), Collections.nCopies(3, Kind.QUOIN), this::configure)
                 .start()) {
             try {
                 live(cluster);
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(e.getMessage() + cluster.logs(), e);
             }
+        }
+    }
+
+    /** The second member is a process, because it is killed. */
+    private void configure(Server member) {
+        member.flags(keyFlag(), "--snapshot-count=100", "--strict-reconfig-check=false");
+        if (!member.name().equals("m2")) {
+            member.alwaysEmbedded();
         }
     }
 
@@ -138,8 +144,9 @@ class EncryptionTest {
         Path snapshot = directory.resolve("snapshot.db");
         succeeds(cluster.etcdctl(cluster.member(0), "snapshot", "save", snapshot.toString()));
         assertThat(hasClearText(snapshot)).as("a saved snapshot is etcd's").isTrue();
-        try (Server restored =
-                Server.of(Kind.QUOIN, directory.resolve("restored")).flags(keyFlag())) {
+        try (Server restored = Server.of(Kind.QUOIN, directory.resolve("restored"))
+                .alwaysEmbedded()
+                .flags(keyFlag())) {
             succeeds(Etcdutl.run(
                     "snapshot",
                     "restore",
@@ -161,7 +168,7 @@ class EncryptionTest {
     }
 
     private void rebuild(Cluster cluster, Server member) throws IOException {
-        member.kill();
+        member.stop();
         member.wipe();
         succeeds(Etcdutl.run(
                 "rebuild",
@@ -191,7 +198,8 @@ class EncryptionTest {
 
     @Test
     void aMemberBesideEtcdTurnsItOnRefusesWrongKeysAndTurnsItOff() throws IOException {
-        try (Cluster cluster = Cluster.start(directory.resolve("cluster"), List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
+        try (Cluster cluster =
+                EmbeddedClusters.start(directory.resolve("cluster"), List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
             Server member = cluster.member(0);
             write(member, 50);
             cluster.hash();

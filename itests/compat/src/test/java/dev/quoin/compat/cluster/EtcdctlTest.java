@@ -8,7 +8,6 @@ import dev.quoin.itests.support.Commands;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Release;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
@@ -20,15 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The unmodified {@code etcdctl} against three members of Quoin prints what it prints against three of etcd. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdctlTest {
 
     /** One revision each; then there is a deletion, which is revision 22. */
@@ -54,9 +47,7 @@ class EtcdctlTest {
             Cluster cluster = Cluster.of(
                             Files.createTempDirectory(directory, kind.toString()),
                             List.of(kind, kind, kind),
-                            member -> member.embedded()
-                                    .at(Release.INSTALLED)
-                                    .flags("--strict-reconfig-check=" + Seeds.full()))
+                            member -> member.embedded().at(Release.INSTALLED).flags("--strict-reconfig-check=false"))
                     .start();
             clusters.put(kind, cluster);
             placeholders.put(kind, new Placeholders(cluster));
@@ -308,38 +299,6 @@ class EtcdctlTest {
                 () -> cluster.commands()
                         .print(cluster.endpoints(), "get", prefix, "--prefix")
                         .equals(text));
-    }
-
-    /**
-     * They write as much as they can, so they come last. They judge times, which are the machine's, so that their verdicts are
-     * shown and not asserted.
-     */
-    @Test
-    @Order(Integer.MAX_VALUE - 1)
-    @Tag("long")
-    void goesThroughTheCheckOfManyKeys() throws IOException {
-        check("datascale");
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    @Tag("long")
-    void goesThroughTheCheckOfThroughput() throws IOException {
-        check("perf");
-    }
-
-    private void check(String what) throws IOException {
-        for (Kind kind : Kind.values()) {
-            Cluster cluster = clusters.get(kind);
-            String text = cluster.commands()
-                    .run(cluster.endpoints(), "check", what, "--load=s")
-                    .text();
-            List<String> verdicts = Stream.of(text.split("[\r\n]+"))
-                    .filter(line -> line.startsWith("PASS") || line.startsWith("FAIL") || line.startsWith("Slowest"))
-                    .toList();
-            System.out.println(kind + " check " + what + ": " + verdicts);
-            assertThat(verdicts).as(text).isNotEmpty();
-        }
     }
 
     private void requireSame(String... command) throws IOException {

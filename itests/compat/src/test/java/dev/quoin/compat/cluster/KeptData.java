@@ -26,7 +26,8 @@ final class KeptData {
         assertThat(kept).hasSize(1);
         Path old = Files.createTempDirectory(member.data().getParent(), "old");
         Program.output("cp", "-a", kept.get(0), old.resolve("member"));
-        try (Server restored = Server.of(Server.Kind.QUOIN, old.resolve("restored"))) {
+        try (Server restored =
+                Server.of(Server.Kind.QUOIN, old.resolve("restored")).alwaysEmbedded()) {
             Output done = Etcdutl.run(
                     "snapshot", "restore", old.toString(), "--skip-hash-check", "--data-dir=" + restored.data());
             assertThat(done.status()).as(done.text()).isZero();

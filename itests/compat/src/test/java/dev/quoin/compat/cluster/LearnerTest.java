@@ -41,7 +41,8 @@ class LearnerTest {
     }
 
     private List<String> life(Kind kind) throws IOException {
-        try (Cluster cluster = Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind))) {
+        try (Cluster cluster =
+                EmbeddedClusters.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind))) {
             Server initial = cluster.members().get(0);
             cluster.etcdctl(initial, "put", "key", "value");
             Server learner = cluster.announceLearner(kind, initial);

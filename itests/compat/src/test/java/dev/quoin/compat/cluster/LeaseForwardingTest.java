@@ -32,7 +32,7 @@ class LeaseForwardingTest {
     @Test
     void aLeaseIsTheSameThroughEachMemberWhicheverLeads() throws IOException {
         Map<String, String> outputs = new LinkedHashMap<>();
-        try (Cluster cluster = Cluster.start(directory, List.of(Kind.ETCD, Kind.ETCD, Kind.QUOIN))) {
+        try (Cluster cluster = EmbeddedClusters.start(directory, List.of(Kind.ETCD, Kind.ETCD, Kind.QUOIN))) {
             for (Server leader :
                     List.of(cluster.members().get(0), cluster.members().get(2))) {
                 for (Server asked : cluster.members()) {

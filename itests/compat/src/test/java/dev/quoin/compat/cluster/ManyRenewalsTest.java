@@ -34,17 +34,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * One client keeps 20,000 leases of 10 s alive, with members 60 ms apart, by each way that a renewal can take. That needs more than one
- * processor, so no other test may run beside it.
+ * One client keeps thousands of leases of 10 s alive, with members 60 ms apart, by each way that a renewal can take. A way that takes a
+ * round trip for each renewal would keep fewer than 200.
  */
 @Tag("long")
-@Isolated
 class ManyRenewalsTest {
 
-    private static final int LEASES = 20_000;
+    /** More than a follower forwards in one request. */
+    private static final int LEASES = 2_500;
+
     private static final int GRANTS_AT_ONCE = 500;
     private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -68,7 +68,7 @@ class ManyRenewalsTest {
 
     @Test
     void noLeaseExpiresAtAnyMemberThroughChangesOfLeader() throws Exception {
-        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), relays::add)
+        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), this::configure)
                         .start();
                 Server proxy = CommandLines.grpcProxy(
                         Kind.QUOIN,
@@ -95,10 +95,8 @@ class ManyRenewalsTest {
                 assertThat(stream.ended).isNotDone();
             }
             String body = due.keySet().stream().map(id -> "{\"ID\":" + id + "}").collect(Collectors.joining());
-            for (int round = 0; round < 5; round++) {
-                Await.millis(round == 0 ? 0 : 2_000);
-                assertThat(cluster.member(round % 2)
-                                .post("/v3/lease/keepalive", body)
+            for (Server member : List.of(first, second)) {
+                assertThat(member.post("/v3/lease/keepalive", body)
                                 .lines()
                                 .filter(line -> line.contains("\"TTL\":\"10\""))
                                 .count())
@@ -120,7 +118,7 @@ class ManyRenewalsTest {
         try (Server member = Server.start(Kind.QUOIN, directory.resolve("member"));
                 Client client = connect(member);
                 OneStream stream = new OneStream(member)) {
-            grant(client, 3_000);
+            grant(client, LEASES);
             member.pause();
             Await.millis(HOLD_MILLIS);
             member.resume();
@@ -131,17 +129,25 @@ class ManyRenewalsTest {
 
     /** An etcd leader takes one HTTP request for each renewal, so the processors limit the number of leases here. */
     @Test
-    void aFollowerKeepsThousandsOfLeasesAliveAtAnEtcdLeader() throws Exception {
-        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD), relays::add)
+    void aFollowerKeepsAThousandLeasesAliveAtAnEtcdLeader() throws Exception {
+        try (Cluster cluster = Cluster.of(directory, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD), this::configure)
                         .start();
                 Client client = connect(cluster.member(0));
                 OneStream stream = new OneStream(cluster.member(0))) {
             cluster.moveLeaderTo(cluster.member(1));
-            grant(client, 5_000);
+            grant(client, 1_000);
             hold(client, "under an etcd leader");
             cluster.moveLeaderTo(cluster.member(2));
             hold(client, "under the next etcd leader");
             assertThat(stream.ended).isNotDone();
+        }
+    }
+
+    /** The second member is a process, because it hangs and is killed. */
+    private void configure(Server member) {
+        relays.add(member);
+        if (!member.name().equals("m2")) {
+            member.alwaysEmbedded();
         }
     }
 

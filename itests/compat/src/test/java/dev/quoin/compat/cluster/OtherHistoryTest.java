@@ -31,7 +31,7 @@ class OtherHistoryTest {
     @CsvSource({"true, xodus", "false, memory"})
     void aRebuildSetsItsWritesAsideAndMakesItReady(boolean listed, String engine) throws IOException {
         List<Server.Kind> kinds = List.of(QUOIN, QUOIN, QUOIN);
-        Consumer<Server> setUp = member -> member.flags("--storage-backend=" + engine);
+        Consumer<Server> setUp = member -> member.alwaysEmbedded().flags("--storage-backend=" + engine);
         try (Cluster cluster = listed ? Cluster.listed(directory, kinds, setUp) : Cluster.of(directory, kinds, setUp)) {
             Server holder = cluster.start().member(0);
             Server other = cluster.member(1);

@@ -47,7 +47,8 @@ class PeerCaTest {
         Path first = create("first.pem");
         Path both = changed("rotate", first, "both.pem");
         Path second = changed("retire", both, "second.pem");
-        try (Cluster cluster = Cluster.of(directory, THREE, Server::embedded).start()) {
+        try (Cluster cluster =
+                Cluster.of(directory, THREE, Server::alwaysEmbedded).start()) {
             running = cluster.members();
             try (Writers<String> writers = new Writers<>("key-", 2, Duration.ofMillis(10), this::put)) {
                 restart(cluster, cluster.member(0), first, writers);
@@ -82,8 +83,8 @@ class PeerCaTest {
     @Test
     void aListedClusterIsClosedFromItsStartAndStillAdmitsRenewsAndCompares() throws Exception {
         String flag = FLAG + create("peer-ca.pem");
-        try (Cluster cluster =
-                Cluster.listed(directory, THREE, member -> member.embedded().flags(flag))) {
+        try (Cluster cluster = Cluster.listed(
+                directory, THREE, member -> member.alwaysEmbedded().flags(flag))) {
             Server first = cluster.member(0).launch();
             first.awaitLine("serving peer traffic");
             assertThat(answersPlainText(first)).isFalse();
@@ -113,7 +114,7 @@ class PeerCaTest {
 
             Server joining = Server.of(Kind.QUOIN, directory.resolve("joining"))
                     .named("joining")
-                    .embedded();
+                    .alwaysEmbedded();
             try (joining) {
                 joining.flags(flag, "--initial-cluster=", "--join=" + cluster.endpoints())
                         .launch();
@@ -126,11 +127,14 @@ class PeerCaTest {
     @Test
     void aRestoredMemberIsClosedBeforeTheOthersAreUp() throws Exception {
         Path snapshot = directory.resolve("snapshot.db");
-        try (Server source = Server.startEmbedded(Kind.QUOIN, directory.resolve("source"))) {
+        try (Server source = Server.of(Kind.QUOIN, directory.resolve("source"))
+                .alwaysEmbedded()
+                .at(Release.INSTALLED)
+                .start()) {
             source.print("snapshot", "save", snapshot.toString());
         }
         try (Server restored =
-                Server.of(Kind.QUOIN, directory.resolve("restored")).embedded()) {
+                Server.of(Kind.QUOIN, directory.resolve("restored")).alwaysEmbedded()) {
             restored.print(
                     "snapshot",
                     "restore",
@@ -151,7 +155,7 @@ class PeerCaTest {
         List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD);
         try (Cluster cluster = Cluster.of(directory, kinds, member -> {
             int port = Ports.free();
-            member.embedded().at(Release.INSTALLED).peerUrl("https://127.0.0.1:" + port);
+            member.alwaysEmbedded().at(Release.INSTALLED).peerUrl("https://127.0.0.1:" + port);
             if (member.kind() == Kind.QUOIN) {
                 // Only the advertised URL tells which host the certificate must have.
                 member.flags("--listen-peer-urls=https://0.0.0.0:" + port);
@@ -177,7 +181,7 @@ class PeerCaTest {
     void aCertificateThatIsAboutToExpireShowsInTheStatusAndTheMetricsOfAReadyMember() throws Exception {
         TestCertificate own = TestCertificate.leaf().days(-360, 5).selfSigned();
         try (Server member = Server.of(Kind.QUOIN, directory.resolve("m"))
-                .embedded()
+                .alwaysEmbedded()
                 .peerUrl("https://127.0.0.1:" + Ports.free())
                 .flags(
                         "--peer-cert-file=" + Files.writeString(directory.resolve("peer.crt"), own.chainPem()),

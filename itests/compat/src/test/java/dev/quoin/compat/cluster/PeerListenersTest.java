@@ -99,7 +99,8 @@ class PeerListenersTest {
         return Cluster.of(
                         directory,
                         KINDS,
-                        member -> member.at(Release.INSTALLED)
+                        member -> member.alwaysEmbedded()
+                                .at(Release.INSTALLED)
                                 .peerUrl(String.join(",", urls.next()))
                                 .flags(flags))
                 .start();

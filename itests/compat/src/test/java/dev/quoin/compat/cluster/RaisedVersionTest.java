@@ -41,7 +41,7 @@ class RaisedVersionTest {
 
     @Test
     void theVersionRisesWithTheLastMemberAndThenEtcd34IsKeptOut() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
+        try (Cluster cluster = EmbeddedClusters.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
             Server first = cluster.members().get(0);
             Server last = cluster.members().get(2);
             putThroughEach(cluster, "before");

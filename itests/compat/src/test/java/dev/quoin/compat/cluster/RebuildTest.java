@@ -9,7 +9,6 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Etcdutl;
 import dev.quoin.itests.support.Output;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -42,9 +41,9 @@ class RebuildTest {
     void oneCommandMakesAFencedMemberWholeAgain() throws IOException {
         among(List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), (cluster, wrong) -> {
             runs(cluster, wrong);
-            if (Seeds.full()) {
-                doesNotRun(cluster, wrong);
-            }
+            // Only those steps need a process.
+            wrong.alwaysEmbedded();
+            doesNotRun(cluster, wrong);
             hasLostItsLog(cluster, wrong);
         });
     }
@@ -53,6 +52,7 @@ class RebuildTest {
     @Test
     void anEtcdTellsWhichOfTwoIsWrong() throws IOException {
         among(List.of(Kind.QUOIN, Kind.ETCD, Kind.QUOIN), (cluster, wrong) -> {
+            wrong.alwaysEmbedded();
             becomesFenced(cluster, wrong);
             assertThat(pages.ready(cluster.members().get(0))).doesNotContain("fenced");
         });
@@ -66,7 +66,8 @@ class RebuildTest {
 
     private void among(List<Kind> kinds, Steps steps) throws IOException {
         // A small count, so that logs have been cut when the database is replaced.
-        try (Cluster cluster = Cluster.start(directory.resolve("it's data"), kinds, "--snapshot-count=40")) {
+        try (Cluster cluster =
+                EmbeddedClusters.startWithProcess("m3", directory.resolve("it's data"), kinds, "--snapshot-count=40")) {
             try {
                 putMany(cluster.members().get(0));
                 steps.take(cluster, cluster.members().get(2));
@@ -124,7 +125,7 @@ class RebuildTest {
         assertThat(mistyped.status()).isEqualTo(1);
         assertThat(mistyped.text()).contains("is running, so its log is not lost");
 
-        wrong.kill();
+        wrong.stop();
         wrong.wipe();
         String[] command = {"rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints()};
         Output unsure = Etcdutl.run(command);

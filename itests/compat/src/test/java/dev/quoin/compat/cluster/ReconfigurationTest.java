@@ -59,7 +59,7 @@ class ReconfigurationTest {
     /** What it answers while one of three is dead, while that one's successor has not started, and when all are well. */
     private List<String> life(Kind kind) throws IOException {
         Path here = Files.createTempDirectory(directory, kind.toString());
-        try (Cluster cluster = Cluster.start(here, List.of(kind, Kind.ETCD, Kind.ETCD), OPTIONS)) {
+        try (Cluster cluster = EmbeddedClusters.start(here, List.of(kind, Kind.ETCD, Kind.ETCD), OPTIONS)) {
             Server asked = cluster.members().get(0);
             Server living = cluster.members().get(1);
             Server dying = cluster.members().get(2);

@@ -32,7 +32,8 @@ class StalledDiskTest {
 
     @Test
     void theLeaderStepsDownAndSaysWhyWhileTheOthersGoOn() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
+        try (Cluster cluster =
+                EmbeddedClusters.startWithProcess("m1", directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
             Server slow = cluster.members().get(0);
             Server other = cluster.members().get(1);
             cluster.moveLeaderTo(slow);

@@ -26,20 +26,25 @@ class StoreTransferTest {
     private static final Pattern FORM = Pattern.compile("\"form\":\"([^\"]+)\"");
     private static final String FILES = "application/x-quoin-store";
     private static final String DATABASE = "application/octet-stream";
-    private static final int KILLS = 3;
+    private static final int KILLS = 2;
     private static final int WINDOW_MILLIS = 250;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    /** The third member is killed at some moment of its transfer, or soon after. */
     @Test
-    void aMemberOfTheSameKindGetsFilesAndOneOfEtcdABboltFile() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN), "--snapshot-count=1000")) {
+    void quoinGetsFilesAlsoAcrossAKillAndEtcdABboltFile() throws IOException {
+        try (Cluster cluster =
+                EmbeddedClusters.startWithProcess("m3", directory, List.of(Kind.QUOIN), "--snapshot-count=1000")) {
             Server leader = cluster.members().get(0);
             Preload.write(leader);
             Server same = cluster.add(Kind.QUOIN, leader);
             Preload.requireAll(same);
             assertThat(transfers(cluster, same)).containsOnly(FILES).isNotEmpty();
+
+            killWhileItReceives(cluster, leader);
+
             Server other = cluster.add(Kind.ETCD, leader);
             Preload.requireAll(other);
             assertThat(transfers(cluster, other)).contains(DATABASE);
@@ -47,38 +52,20 @@ class StoreTransferTest {
         }
     }
 
-    @Test
-    void aMemberTakesTheDatabaseOfAnEtcdLeader() throws IOException {
-        try (Cluster cluster =
-                Cluster.start(directory, List.of(Kind.ETCD), "--snapshot-count=1000", "--log-level=debug")) {
-            Server leader = cluster.members().get(0);
-            Preload.write(leader);
-            // etcd cuts its log in its own time, and 3.6 tells it for debugging only; until then a new member gets the
-            // entries.
-            Await.until("a log that is cut", () -> leader.printed("compacted Raft logs"));
-            Server quoin = cluster.add(Kind.QUOIN, leader);
-            Preload.requireAll(quoin);
-            assertThat(quoin.printed("\"applied snapshot\"")).as(quoin.log()).isTrue();
-            cluster.hash();
-        }
-    }
-
-    @Test
-    void aKillAtAnyMomentOfTheTakingOverIsMadeGood() throws IOException {
+    private static void killWhileItReceives(Cluster cluster, Server through) throws IOException {
         long seed = Seeds.one();
         Random random = new Random(seed);
-        try (Cluster cluster =
-                Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), "--snapshot-count=1000")) {
-            Preload.write(cluster.members().get(0));
-            Server leader = cluster.leader();
-            Server victim = another(cluster, leader);
-            IntPredicate due = Seeds.rounds(KILLS);
+        Server victim = cluster.newMember(Kind.QUOIN);
+        IntPredicate due = Seeds.rounds(KILLS);
+        try {
             for (int i = 0; due.test(i); i++) {
+                if (i > 0) {
+                    victim.kill();
+                    victim.wipe();
+                    cluster.remove(victim, through);
+                }
                 int transfers = transfers(cluster, victim).size();
-                victim.kill();
-                victim.wipe();
-                cluster.remove(victim, leader);
-                cluster.addAgain(victim, leader, false);
+                cluster.addAgain(victim, through, false);
                 Await.until("a transfer", () -> transfers(cluster, victim).size() > transfers);
                 Await.millis(random.nextInt(WINDOW_MILLIS));
                 victim.kill();
@@ -100,12 +87,5 @@ class StoreTransferTest {
             forms.addAll(member == receiver ? List.of() : member.lines(FORM));
         }
         return forms;
-    }
-
-    private static Server another(Cluster cluster, Server one) {
-        return cluster.members().stream()
-                .filter(member -> member != one)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of an upgrade or a migration, on a cluster whose members may be any release of etcd, or Quoin at any level. */
+/** The steps of an upgrade or a migration, on a cluster whose members may be any release of etcd, or an embedded Quoin at any level. */
 public final class RollingUpgrade implements Closeable {
     private final Path directory;
     private @Nullable Cluster cluster;
@@ -26,7 +26,8 @@ public final class RollingUpgrade implements Closeable {
 
     /** Bootstraps the cluster(). Each member listens before the next one starts. */
     public List<Server> bootstrap(Release release, List<Kind> kinds, String... flags) throws IOException {
-        cluster = Cluster.of(directory, kinds, member -> member.at(release).flags(flags));
+        cluster = Cluster.of(
+                directory, kinds, member -> member.alwaysEmbedded().at(release).flags(flags));
         for (Server member : cluster().members()) {
             member.launch();
             await(
