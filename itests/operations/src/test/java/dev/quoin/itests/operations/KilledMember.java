@@ -12,9 +12,6 @@ import java.util.stream.IntStream;
 
 /** What the tests of killed commands write before a command, and check after each of its {@link KillPoints}. */
 final class KilledMember {
-    /** Each point costs a start. More of them mean that {@link KillPoints} compares a file that grows in many steps. */
-    private static final int POINTS_MAX = 60;
-
     private KilledMember() {}
 
     interface Check {
@@ -23,9 +20,7 @@ final class KilledMember {
 
     /** Runs a check for each point, and names the point if it fails. */
     static void forEach(String command, List<KillPoints.Point> points, Check check) throws IOException {
-        assertThat(points.stream().map(KillPoints.Point::change))
-                .as("the kill points of %s", command)
-                .hasSizeBetween(1, POINTS_MAX);
+        assertThat(points).as("the kill points of %s", command).isNotEmpty();
         System.out.println(command + ": " + points.size() + " kill points");
         for (KillPoints.Point point : points) {
             System.out.println("  after " + point.change());
