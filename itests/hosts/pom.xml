@@ -15,6 +15,8 @@
   <properties>
     <test.phase>${suite.phase}</test.phase>
     <groups>${smoke.groups}</groups>
+    <!-- Also with -Dfull: these tests only wait for other processes. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

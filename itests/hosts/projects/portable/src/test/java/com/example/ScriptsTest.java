@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -62,6 +63,15 @@ class ScriptsTest {
         expect(0, "mvstore", "quoin", "--data-dir=data", "status");
     }
 
+    @Test
+    @DisabledIfEnvironmentVariable(named = "WINEPREFIX", matches = ".+", disabledReason = "Wine's cmd.exe expands variables in loops differently")
+    void aToolLeavesOutTheAgentsOfAMember() throws Exception {
+        ProcessBuilder command = script("etcdctl", "version");
+        command.environment().put("JAVA_TOOL_OPTIONS", "-javaagent:absent.jar=port=1 -Dkept=yes");
+        command.environment().put("QUOIN_JAVA_OPTS", "-agentlib:absent");
+        expect(0, "Picked up JAVA_TOOL_OPTIONS: -Dkept=yes", command);
+    }
+
     static boolean hasUnixSockets() {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             return channel.isOpen();
@@ -101,6 +111,10 @@ class ScriptsTest {
             command.environment().put("ETCDCTL_DIAL_TIMEOUT", "60s");
             command.environment().put("ETCDCTL_COMMAND_TIMEOUT", "60s");
         }
+        expect(status, text, command);
+    }
+
+    private static void expect(int status, String text, ProcessBuilder command) throws Exception {
         Process process = command.start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);

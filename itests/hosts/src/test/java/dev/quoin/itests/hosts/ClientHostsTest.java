@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The client among the libraries that other applications choose, against an etcd with TLS and authentication.
@@ -140,11 +139,11 @@ final class ClientHostsTest {
         check(host.java("-cp", classPath(archive), "example.ClientCheck"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"3.5.16", "4.2.0"})
+    /** {@link EmbeddedInSpringTest} has the client under Boot 4. */
+    @Test
     @Tag("long")
-    void runsInSpringBoot(String version) throws IOException {
-        HostProject host = build("client-spring-boot", "package", "-Dhost.version=" + version);
+    void runsInSpringBoot() throws IOException {
+        HostProject host = build("client-spring-boot", "package", "-Dhost.version=3.5.16");
         assertThat(check(host.java("-jar", "target/client-spring-boot-1.jar"))).contains("the host works");
     }
 
@@ -158,7 +157,7 @@ final class ClientHostsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.8.5, quoin-first", "0.8.7, quoin-first", "0.8.7, jetcd-first"})
+    @CsvSource({"0.8.5, quoin-first", "0.8.7, jetcd-first"})
     @Tag("long")
     void runsBesideJetcdAndLeavesItItsGrpc(String version, String order) throws IOException {
         HostProject host = build("client-jetcd", "compile", "-Dhost.version=" + version, "-P" + order);

@@ -50,7 +50,8 @@ final class CounterCallers implements AutoCloseable {
         for (String url : urls) {
             Caller caller = new Caller();
             callers.put(url, caller);
-            var unused = threads.scheduleWithFixedDelay(() -> caller.count(url), 0, 200, TimeUnit.MILLISECONDS);
+            // More calls would take the processors from a copy that starts.
+            var unused = threads.scheduleWithFixedDelay(() -> caller.count(url), 0, 1, TimeUnit.SECONDS);
         }
     }
 

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Builds the Debian packages from the tarball. {@code itests/release/check} installs one. */
+/** Builds the Debian packages from the tarball. {@code itests/release/check} lints all, and installs one. */
 @Tag("long")
 final class DebianPackageTest {
     @ParameterizedTest
     @ValueSource(strings = {"amd64", "arm64", "all"})
-    void lintianFindsNoError(String architecture, @TempDir Path directory) throws IOException {
+    void hasOnlyItsOwnNativeLibraryAndPassesLintian(String architecture, @TempDir Path directory) throws IOException {
         String name = "quoin-" + HostProject.quoinVersion();
         Program.output("tar", "xzf", Distribution.HOME.resolveSibling(name + ".tar.gz"), "-C", directory);
         Program.output("../../distribution/deb/build", directory.resolve(name), directory, architecture);
@@ -26,7 +26,10 @@ final class DebianPackageTest {
         assertThat(Program.output("dpkg-deb", "--contents", deb).lines())
                 .filteredOn(line -> line.endsWith(".so"))
                 .hasSize(architecture.equals("all") ? 0 : 1);
-        assertThat(Program.output("lintian", "--fail-on", "error", deb).lines())
-                .noneMatch(line -> line.startsWith("E:"));
+        // The packages differ only in that library, and lintian opens every jar.
+        if (architecture.equals("amd64")) {
+            assertThat(Program.output("lintian", "--fail-on", "error", deb).lines())
+                    .noneMatch(line -> line.startsWith("E:"));
+        }
     }
 }

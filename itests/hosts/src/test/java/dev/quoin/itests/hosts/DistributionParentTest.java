@@ -3,6 +3,7 @@ package dev.quoin.itests.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,16 @@ final class DistributionParentTest {
                 .asString()
                 .contains("--tools=none")
                 .doesNotContain("--include");
-        assertThat(Program.output("tar", "tzf", tarball)).contains("system/own/greeting/", "lib/native/");
+        assertThat(Program.output("tar", "tzf", tarball))
+                .contains("system/own/greeting/", "lib/native/")
+                .doesNotContain("xodus");
+        Program.output("tar", "xzf", tarball, "-C", temporary);
+        try (Server member = Server.of(Server.Kind.QUOIN, temporary.resolve("data"))
+                .program(temporary.resolve("my-etcd-1.0.0/bin/etcd"))
+                .start()) {
+            member.awaitAnswer("/greeting", "Hello from my etcd");
+            assertThat(member.print("put", "k", "v")).contains("OK");
+        }
 
         Path pom = project.path("distribution/pom.xml");
         Files.writeString(pom, Files.readString(pom).replaceFirst("(?s)<dependencies>.*</dependencies>", ""));

@@ -35,7 +35,11 @@ final class GuideTest {
         List<Guide.Step> steps = Guide.read(EXAMPLE.resolve("README.md")).steps();
         assertThat(steps).hasSizeGreaterThan(3);
         Path folder = copy();
-        run(folder, "", steps);
+        run(
+                folder,
+                "export MAVEN_OPTS=\"${MAVEN_OPTS:-} " + HostProject.SHORT_BUILD
+                        + " -DargLine=-XX:TieredStopAtLevel=1\"\n",
+                steps);
         assertThat(folder.resolve("apikeys/target/classes/OSGI-INF/com.example.apikeys.ApiKeys.xml"))
                 .content()
                 .contains("dev.quoin.api.authenticator.Authenticator");

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** A copy of a Maven or Gradle project outside the reactor. It resolves Quoin from the local Maven repository. */
 final class HostProject {
+    /** Options for Maven's JVM. A short build is over before the second compiler or a concurrent collector helps. */
+    static final String SHORT_BUILD = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+
     private final Path directory;
 
     HostProject(Path directory) {
@@ -71,9 +74,7 @@ final class HostProject {
         ProcessBuilder maven = command(
                 List.of("mvn", "-B", "-ntp", "-Dmaven.repo.local=" + repository(), "-Dquoin.version=" + quoinVersion()),
                 arguments);
-        // A short build is over before the JVM's second compiler helps.
-        maven.environment()
-                .merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (inherited, added) -> inherited + " " + added);
+        maven.environment().merge("MAVEN_OPTS", SHORT_BUILD, (inherited, added) -> inherited + " " + added);
         return Program.output(maven);
     }
 
@@ -84,7 +85,7 @@ final class HostProject {
                         "gradle",
                         "--no-daemon",
                         "--console=plain",
-                        "-Dorg.gradle.jvmargs=-XX:TieredStopAtLevel=1",
+                        "-Dorg.gradle.jvmargs=" + SHORT_BUILD,
                         "-PquoinRepository=" + repository().toUri(),
                         "-PquoinVersion=" + quoinVersion()),
                 tasks));

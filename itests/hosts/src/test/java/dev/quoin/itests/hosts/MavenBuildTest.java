@@ -44,7 +44,8 @@ final class MavenBuildTest {
 
     @Test
     void compilesAndTestsAModuleWithoutPackagingAnother() throws IOException {
-        assertThat(checkout.maven("-pl", "bundles/client", "-am", "test"))
+        assertThat(checkout.maven(
+                        "-pl", "bundles/client", "-am", "test", "-Dsurefire.includes=**/ShadedTransportTest.java"))
                 .containsPattern("Tests run: [1-9].* in dev.quoin.client.ShadedTransportTest")
                 .doesNotContain("Tests are skipped", "bnd-process", "Building jar");
     }

@@ -66,11 +66,9 @@ final class ProductionTest {
         startPrometheus();
         assertThatAnUpgradeRestartsBothServices();
 
-        drill();
-        assertThat(done).containsAll(page.steps());
-
         replaceTheFirstMachine();
         loseAllButTheArchiveAndItsKey();
+        assertThat(done).containsAll(page.steps());
     }
 
     private void assertStrangersAreRefused() throws IOException {
@@ -133,7 +131,7 @@ final class ProductionTest {
         follow(List.of(step(4).getFirst(), step(4).getLast()), names);
     }
 
-    /** The services start on empty directories, as they do when the machines boot without their volumes. */
+    /** The services start on empty directories. The block with which the drill begins then stops them. */
     private void assertThatNoEmptyClusterForms() throws IOException {
         follow(step(4).subList(0, 1), ALL);
         for (String machine : ALL) {
@@ -143,17 +141,11 @@ final class ProductionTest {
         follow(step(8).subList(0, 1), ALL);
     }
 
-    private void drill() throws IOException {
-        putAndArchive("before the drill");
-        List<Guide.Step> blocks = step(8);
-        follow(blocks.subList(0, 1), ALL);
+    private void awaitTheAlertOfALostMember() throws IOException {
         machines.run("""
                 until curl -s 127.0.0.1:9090/api/v1/alerts | grep -q 'production/m2:2381 does not answer'; do sleep 1; done
                 kill $prometheus
                 """);
-        assertThatNoEmptyClusterForms();
-        follow(blocks.subList(1, 2), ALL);
-        restore("before the drill");
     }
 
     /** The row of the table of routine maintenance. */
@@ -167,9 +159,11 @@ final class ProductionTest {
     private void loseAllButTheArchiveAndItsKey() throws IOException {
         putAndArchive("before the loss");
         replace(ALL);
+        awaitTheAlertOfALostMember();
         machines.run("mv backup.private ~; cd; rm -r quoin-secrets");
         follow(step(2), ALL);
         follow(step(3), ALL);
+        assertThatNoEmptyClusterForms();
         machines.run("cd");
         follow(step(8).subList(1, 2), ALL);
         machines.run("cd quoin-secrets");

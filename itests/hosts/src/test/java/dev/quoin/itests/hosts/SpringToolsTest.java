@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,15 @@ final class SpringToolsTest {
 
     @TempDir
     Path directory;
+
+    @Test
+    void testClassesShareAClusterOnlyIfTheyAskTo() throws IOException {
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        assertThat(HostProject.copy("spring-junit", directory)
+                        .maven("test", "-DargLine=-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary))
+                .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(temporary).isDirectoryNotContaining("glob:**/quoin-*");
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"3.5.16", "4.2.0"})

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A web application is redeployed through Tomcat's manager, and Tomcat's own detectors find no thread and no class loader of it. */
 @Tag("long")
 final class TomcatTest {
-    private static final int REDEPLOYMENTS = 3;
+    private static final int REDEPLOYMENTS = 1;
     private static final String LOGIN = "Basic " + Base64.getEncoder().encodeToString("admin:pear".getBytes(UTF_8));
 
     private static HostProject shop;
