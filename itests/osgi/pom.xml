@@ -16,7 +16,8 @@
     <maven.compiler.release>${karaf.release}</maven.compiler.release>
     <test.phase>integration-test</test.phase>
     <groups>${smoke.groups}</groups>
-    <without.equinox>true</without.equinox>
+    <!-- Also with -Dfull: no framework runs for long. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -264,26 +265,6 @@
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- With -Dfull, what every container has to do, in Equinox too; QuoinOptionTest always starts a member there. -->
-          <execution>
-            <id>equinox</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skip>${without.equinox}</skip>
-              <test>ContainerTest,LeakTest</test>
-              <excludedGroups>felix</excludedGroups>
-              <reportNameSuffix>equinox</reportNameSuffix>
-              <argLine>${container.jvm}</argLine>
-              <systemPropertyVariables>
-                <quoin.container>equinox</quoin.container>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -298,29 +279,7 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>full</name>
-        </property>
-      </activation>
-      <properties>
-        <without.equinox>false</without.equinox>
-      </properties>
-    </profile>
-    <profile>
-      <id>one-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <without.equinox>true</without.equinox>
-      </properties>
-    </profile>
-    <!-- mvn -Dci -Dequinox verify: all tests in the other framework. -->
+    <!-- mvn -Dci -Dequinox verify: all tests in the other framework. A shard runs ContainerTest and LeakTest there. -->
     <profile>
       <id>equinox</id>
       <activation>

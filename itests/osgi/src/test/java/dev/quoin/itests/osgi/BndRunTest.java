@@ -20,6 +20,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example {@code bndrun}, resolved against the distribution's index and run by bnd's command line. */
 @Tag("long")
@@ -37,14 +39,11 @@ final class BndRunTest {
         return java.directory(place.toFile());
     }
 
-    @Test
-    void resolvesLeadsItsGroupAndStopsInOrderWithItsStateKept() throws Exception {
-        run(Path.of(System.getProperty("quoin.examples"), "bndrun"));
-    }
-
-    @Test
-    void theExampleOfTheLastReleaseStillRuns() throws Exception {
-        run(LastRelease.home().resolve("examples/bndrun"));
+    static List<Path> examples() throws IOException {
+        Path today = Path.of(System.getProperty("quoin.examples"), "bndrun");
+        return ReleasedProjectsTest.hasChanged("bndrun")
+                ? List.of(today, LastRelease.home().resolve("examples/bndrun"))
+                : List.of(today);
     }
 
     @Test
@@ -80,7 +79,9 @@ final class BndRunTest {
         Files.write(file, settings.entrySet().stream().map(Object::toString).toList());
     }
 
-    private void run(Path source) throws Exception {
+    @ParameterizedTest
+    @MethodSource("examples")
+    void resolvesLeadsItsGroupAndStopsInOrderWithItsStateKept(Path source) throws Exception {
         SystemEtcd.assumeInstalled();
         Path example = Files.createDirectories(directory.resolve("examples/bndrun"));
         Program.output(

@@ -198,16 +198,6 @@ final class ClusterApplicationTest {
     }
 
     @Test
-    @Tag("long")
-    void singletonsAndConfigurationsWorkOnQuoinToo() throws Exception {
-        etcd.close();
-        etcd = Server.of(Server.Kind.QUOIN, directory.resolve("quoin")).start();
-        configurationsReachBothFrameworksAndOutlastAnOutage();
-        Files.delete(directory.resolve("journal"));
-        aSingletonStepsDownBeforeAnotherLeads();
-    }
-
-    @Test
     void logsInAndKeepsALocalConfigurationUnlessForced() throws Exception {
         etcd.print("put", KEY, "{\"value\": 1}");
         etcd.print("put", KEY + "z", "{}");

@@ -11,13 +11,10 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The manual's wrapper of the WAL, and a user's providers in custom distributions. */
 @Tag("felix")
@@ -38,54 +35,46 @@ final class CoreServicesTest {
                         quoted.lines().filter(line -> !line.contains("// ")).toList());
     }
 
+    /**
+     * Nothing may depend on the names or the classes of Quoin's own providers. The first member's distribution leaves them out, and in the
+     * second's they are outranked.
+     */
     @Test
     @Tag("long")
-    void theExampleIsInstalledIntoAServingMember() throws Exception {
-        try (Server member = Server.startEmbedded(Server.Kind.QUOIN, folder.resolve("data"));
-                Client client = new Client(member.clientPort())) {
-            client.putWhenServed("key1", "v");
-            member.quoin("bundle", "install", new OwnProviders(folder).wrapper().toString());
-            client.putWhenServed("key2", "v");
-            assertThat(member.quoin("status")).contains(WRAPPER);
-
-            member.quoin("bundle", "uninstall", WRAPPER);
-            assertThat(client.range("key")).containsKeys("key1", "key2");
-        }
-    }
-
-    /** Nothing may depend on the names or the classes of Quoin's own providers. */
-    @ParameterizedTest(name = "Quoin''s are left out: {0}")
-    @ValueSource(booleans = {true, false})
-    @Tag("long")
-    void aClusterRunsOnAWrapperAndOnAReplacementOfEveryService(boolean leftOut) throws Exception {
-        List<String> replaced = new ArrayList<>(List.of("raft", "wal", "snapshot", "mvcc", "v2store", "auth", "peer"));
-        if (leftOut) {
-            // Beside the disk, this bundle has services that a member must have only once.
-            replaced.add("env");
-        }
+    void aClusterRunsOnAWrapperAndOnAReplacementOfEveryService() throws Exception {
+        List<String> replaced = List.of("raft", "wal", "snapshot", "mvcc", "v2store", "auth", "peer");
         OwnProviders providers = new OwnProviders(Files.createDirectory(folder.resolve("jars")));
         providers.wrapper();
         for (String bundle : replaced) {
             providers.renamed(bundle);
         }
-        Path home = build("cluster,auth" + (leftOut ? ",-" + String.join(",-", replaced) : ""), "--bundle=jars");
-        assertThat(Files.exists(home.resolve("system/dev/quoin/wal"))).isEqualTo(!leftOut);
+        Path beside = build("beside", "cluster,auth", "--bundle=jars");
+        // Beside the disk, this bundle has services that a member must have only once.
+        providers.renamed("env");
+        Path alone = build("alone", "cluster,auth,-env,-" + String.join(",-", replaced), "--bundle=jars");
+        assertThat(beside.resolve("system/dev/quoin/wal")).exists();
+        assertThat(alone.resolve("system/dev/quoin/wal")).doesNotExist();
 
         try (Cluster cluster = Cluster.of(folder, List.of(Server.Kind.QUOIN, Server.Kind.QUOIN), each -> {})) {
-            Server member = cluster.member(0).program(home.resolve("bin/etcd"));
-            cluster.member(1).embedded();
+            Server first = cluster.member(0).program(alone.resolve("bin/etcd"));
+            Server second = cluster.member(1).program(beside.resolve("bin/etcd"));
             cluster.start();
-            try (Client client = new Client(member.clientPort())) {
+            try (Client client = new Client(first.clientPort())) {
                 client.putWhenServed("key1", "v");
-                member.awaitLine(WRAPPER_LINE);
-                member.restart();
+                first.awaitLine(WRAPPER_LINE);
+                second.awaitLine(WRAPPER_LINE);
+                first.restart();
                 client.putWhenServed("key2", "v");
                 assertThat(client.range("key")).containsKeys("key1", "key2");
             }
             for (String command : List.of("status", "bundles")) {
-                assertThat(member.quoin(command))
-                        .contains(WRAPPER)
-                        .contains(replaced.stream().map("com.example."::concat).toList());
+                assertThat(List.of(first.quoin(command), second.quoin(command)))
+                        .allSatisfy(printed -> assertThat(printed)
+                                .contains(WRAPPER)
+                                .contains(replaced.stream()
+                                        .map("com.example."::concat)
+                                        .toList()));
+                assertThat(first.quoin(command)).contains("com.example.env");
             }
         }
     }
@@ -93,9 +82,8 @@ final class CoreServicesTest {
     @Test
     @Tag("long")
     void aBundleWithQuoinsNameReplacesItForTheMemberAndTheTools() throws Exception {
-        Path home = build("", "--bundle=" + new OwnProviders(folder).patched());
+        Path home = build("own", "", "--bundle=" + new OwnProviders(folder).patched());
         assertThat(home.resolve("system/dev/quoin/wal")).doesNotExist();
-        new Shell(folder).run(home + "/bin/share-classes");
         try (Server member = member(home)
                         .variable("QUOIN_FEATURES", "api-v3,storage-xodus")
                         .start();
@@ -116,11 +104,11 @@ final class CoreServicesTest {
         return Server.of(Server.Kind.QUOIN, folder.resolve("data")).program(home.resolve("bin/etcd"));
     }
 
-    private Path build(String features, String bundles) throws Exception {
+    private Path build(String name, String features, String bundles) throws Exception {
         new Shell(folder).run("""
-                        '%s/bin/quoin-distribution' --features=api-v3,storage-xodus,%s %s --tools=etcdutl --output=own.tar.gz
-                        tar xzf own.tar.gz
-                        """.formatted(Features.HOME, features, bundles));
-        return folder.resolve("own");
+                        '%s/bin/quoin-distribution' --features=api-v3,storage-xodus,%s %s --tools=etcdutl --output=%4$s.tar.gz
+                        tar xzf %4$s.tar.gz
+                        """.formatted(Features.HOME, features, bundles, name));
+        return folder.resolve(name);
     }
 }

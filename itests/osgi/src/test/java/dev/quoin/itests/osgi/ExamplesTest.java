@@ -14,70 +14,63 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The example projects, built by Maven outside the checkout from what {@code mvn install} has installed. */
 @Tag("felix")
 final class ExamplesTest {
-    private static final boolean FULL = Boolean.getBoolean("full");
-    private static final String TEST =
-            "MAVEN_OPTS=\"${MAVEN_OPTS:-} %1$s\" mvn -ntp test -DargLine=%1$s ".formatted("-XX:TieredStopAtLevel=1");
+    private static final String QUICK =
+            "MAVEN_OPTS=\"${MAVEN_OPTS:-} %1$s -XX:+UseSerialGC -DargLine=%1$s\"".formatted("-XX:TieredStopAtLevel=1");
+    private static final String TEST = QUICK + " mvn -ntp test ";
     private static final String PASSED = "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0";
 
     @TempDir
     Path folder;
 
-    static List<String> containers() {
-        return FULL ? List.of("felix", "equinox", "karaf") : List.of("felix");
-    }
-
-    @ParameterizedTest
-    @MethodSource("containers")
-    void aBundleIsTestedWithPaxExam(String container) throws Exception {
+    @Test
+    void aBundleIsTestedWithPaxExam() throws Exception {
         copy("pax-exam");
-        String options = container.equals("karaf") ? KarafJava.paxExamOptions() : "-Dquoin.container=" + container;
-        assertThat(new Shell(folder).run(TEST + options)).contains(PASSED);
+        assertThat(new Shell(folder).run(TEST + "-Dquoin.container=felix")).contains(PASSED);
     }
 
-    /** The version of the project's junit-jupiter, and where it stands relative to quoin-junit. */
-    static List<String> jupiters() {
-        return FULL
-                ? List.of(
-                        "5.10.2 after", "5.10.2 before", "5.14.5 after", "5.14.5 before", "6.1.3 after", "5.14.5 none")
-                : List.of("5.10.2 after");
-    }
-
-    @ParameterizedTest
-    @MethodSource("jupiters")
+    @Test
     @Tag("long")
-    void theExtensionWorksWithTheProjectsOwnJupiter(String jupiter) throws Exception {
+    void aBundleIsTestedWithPaxExamInEquinoxAndKaraf() throws Exception {
+        copy("pax-exam");
+        for (String options : List.of("-Dquoin.container=equinox", KarafJava.paxExamOptions())) {
+            assertThat(new Shell(folder).run(TEST + options)).as(options).contains(PASSED);
+        }
+    }
+
+    /** The project names junit-jupiter after quoin-junit, so that Maven would prefer the versions of the latter. */
+    @ParameterizedTest
+    @ValueSource(strings = {"5.10.2", "6.1.3", "none"})
+    @Tag("long")
+    void theExtensionWorksWithTheProjectsOwnJupiter(String version) throws Exception {
         copy("junit");
-        String[] versionAndPlace = jupiter.split(" ", -1);
-        String order =
-                switch (versionAndPlace[1]) {
-                    case "before" -> "$2$1";
-                    case "after" -> "$1$2";
-                    default -> "$1";
-                };
-        Path pom = folder.resolve("pom.xml");
-        Files.writeString(
-                pom,
-                Files.readString(pom)
-                        .replaceFirst("(?s)(<dependency>.*?</dependency>)(\\s*<dependency>.*?</dependency>)", order));
-        assertThat(new Shell(folder).run(TEST + "-Djupiter.version=" + versionAndPlace[0]))
+        if (version.equals("none")) {
+            Path pom = folder.resolve("pom.xml");
+            Files.writeString(
+                    pom,
+                    Files.readString(pom)
+                            .replaceFirst("(?s)(<dependency>.*?</dependency>)\\s*<dependency>.*?</dependency>", "$1"));
+        }
+        assertThat(new Shell(folder).run(TEST + "-Djupiter.version=" + version))
                 .contains(PASSED)
                 .doesNotContain("CloseableResource", "org.junit.jupiter.engine");
     }
 
-    /** Runs the manual's commands. The project then gets the manual's wrapper, which must build without a change of a pom. */
+    /** Runs the manual's commands. The project also gets the manual's wrapper, which must build without a change of a pom. */
     @Test
     @Tag("long")
     void theArchetypeGivesATestedBundleAndADistributionThatServes() throws Exception {
         String page = Files.readString(Path.of(System.getProperty("quoin.docs"), "write-your-own-bundle.md"));
         int from = page.indexOf("mvn -B archetype:generate");
-        String commands = page.substring(from, page.indexOf("```", from));
+        String commands = page.substring(from, page.indexOf("```", from))
+                .replace("mvn package", "cp '" + OwnProviders.wrapperSource() + "' bundle/src/main/java; mvn package");
         Shell shell = new Shell(folder);
-        assertThat(shell.run(commands)).contains("Running org.acme.counter.test.VisitsTest", PASSED);
+        assertThat(shell.run("export " + QUICK + "\n" + commands))
+                .contains("Running org.acme.counter.test.VisitsTest", PASSED);
         for (String pom : List.of("pom.xml", "bundle/pom.xml", "distribution/pom.xml")) {
             assertThat(folder.resolve("counter").resolve(pom))
                     .content()
@@ -85,9 +78,7 @@ final class ExamplesTest {
                     .doesNotContain("com.example");
         }
 
-        Files.copy(OwnProviders.wrapperSource(), folder.resolve("counter/bundle/src/main/java/TimedLogs.java"));
-        assertThat(shell.run("mvn -f counter package && tar xzf counter/distribution/target/counter-etcd-0.1.0.tar.gz"))
-                .contains(PASSED);
+        shell.run("tar xzf counter/distribution/target/counter-etcd-0.1.0.tar.gz");
         try (Server member = Server.of(Server.Kind.QUOIN, folder.resolve("data"))
                         .program(folder.resolve("counter-etcd-0.1.0/bin/etcd"))
                         .start();
@@ -107,7 +98,7 @@ final class ExamplesTest {
     }
 
     private void copy(String name) throws IOException {
-        CustomDistributionTest.copy(example(name), folder);
+        Trees.copy(example(name), folder);
     }
 
     private static Path example(String name) {

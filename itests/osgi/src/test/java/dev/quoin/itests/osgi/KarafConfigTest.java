@@ -54,8 +54,7 @@ final class KarafConfigTest {
 
     /** Waits until {@code quoin config status} shows exactly these PIDs and states, all from the running Karaf. */
     private void awaitStatus(String... expected) {
-        Await.that("the status")
-                .atMost(Client.PATIENCE)
+        KarafContainer.await("the status")
                 .untilAsserted(() -> assertThat(Tools.quoin("config", "status", "--endpoints=" + etcd.endpoint())
                                 .text()
                                 .lines()
@@ -147,8 +146,7 @@ final class KarafConfigTest {
     }
 
     private void assertNoPortOpens(String problem) {
-        Await.that("the refusal of " + problem)
-                .atMost(Client.PATIENCE)
+        KarafContainer.await("the refusal of " + problem)
                 .untilAsserted(() -> assertThat(karaf.shell("quoin:status"))
                         .containsPattern("dev.quoin.endpoint: .*" + problem + ".*no configuration is in force"));
         assertThat(List.of(clientPort, peerPort)).as(problem).noneMatch(KarafConfigTest::isOpen);

@@ -1,5 +1,6 @@
 package dev.quoin.itests.osgi;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.KarafJava;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
@@ -14,6 +15,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 
 /** Karaf as it is published, in a process of its own, without any Maven repository but its own directories. */
 final class KarafContainer implements AutoCloseable {
@@ -169,6 +171,11 @@ final class KarafContainer implements AutoCloseable {
             running.destroyForcibly();
         }
         return running.exitValue();
+    }
+
+    /** A wait for something that only the shell tells. */
+    static ConditionFactory await(String what) {
+        return Await.that(what);
     }
 
     long pid() {

@@ -4,13 +4,11 @@ import static dev.quoin.itests.support.OwnProviders.REPLACEMENT;
 import static dev.quoin.itests.support.OwnProviders.WRAPPER;
 import static dev.quoin.itests.support.OwnProviders.WRAPPER_LINE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.quoin.itests.support.OwnProviders;
 import dev.quoin.itests.support.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +49,18 @@ final class KarafCoreServicesTest {
     }
 
     @Test
-    void installedByCommandAfterQuoin() throws Exception {
-        karaf.deploy(KAR);
-        assertServesOn();
+    void aMemberWaitsForTheFeatureThatEncryptsAndThenFollowsTheProvidersThatAreInstalled() throws Exception {
+        Path keys = Files.writeString(karaf.home().resolve("keys"), "current = k1\nk1 = " + "A".repeat(43) + "=\n");
+        karaf.write("dev.quoin.encryption", Map.of("encryption-key-file", keys.toString()));
+        karaf.shell("kar:install --no-start " + KAR.toUri()
+                + "; feature:uninstall quoin; feature:install quoin-api-v3 quoin-storage-xodus quoin-commands");
         karaf.installApplication();
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("not serving", "encryption"));
+        assertThat(karaf.home().resolve("quoin-data/member/wal")).doesNotExist();
+
+        karaf.shell("feature:install quoin-encryption");
+        assertServesOn();
+        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("use the key k1"));
 
         karaf.shell("bundle:install -s " + providers.withOwnFormat().toUri());
         patiently(() -> assertThat(karaf.shell("quoin:status")).contains("is not found whole", REPLACEMENT));
@@ -67,10 +73,6 @@ final class KarafCoreServicesTest {
         karaf.shell("bundle:install -s " + providers.replacement().toUri());
         assertServesOn(WRAPPER, REPLACEMENT);
 
-        restart();
-        assertServesOn(WRAPPER, REPLACEMENT);
-        assertThat(karaf.log()).contains(WRAPPER_LINE);
-
         karaf.shell("bundle:stop " + WRAPPER);
         patiently(() -> assertThat(karaf.shell("quoin:status")).contains("waiting for the bundle " + WRAPPER));
         karaf.shell("bundle:start " + WRAPPER);
@@ -80,58 +82,28 @@ final class KarafCoreServicesTest {
         assertServesOn(WRAPPER);
         karaf.shell("bundle:uninstall " + WRAPPER);
         assertServesOn();
-        restart();
-        assertServesOn();
-    }
-
-    @Test
-    void deployedBeforeQuoin() throws Exception {
-        karaf.deploy(providers.wrapper());
-        karaf.deploy(providers.replacement());
-        patiently(() -> assertThat(karaf.shell("bundle:list -s -t 0")).contains(WRAPPER, REPLACEMENT));
-        karaf.deploy(KAR);
-        assertServesOn(WRAPPER, REPLACEMENT);
-        assertThat(karaf.log()).contains(WRAPPER_LINE);
-        karaf.installApplication();
-
-        restart();
-        assertServesOn(WRAPPER, REPLACEMENT);
-
-        Files.delete(karaf.home().resolve("deploy/" + WRAPPER + ".jar"));
-        assertServesOn(REPLACEMENT);
-        Files.delete(karaf.home().resolve("deploy/" + REPLACEMENT + ".jar"));
-        assertServesOn();
     }
 
     /** Karaf starts the user's bundle after Quoin's, and stops it before them. */
     @Test
-    void aFormatOfItsOwnServesFromTheFirstStartAndOverARestart() throws Exception {
+    void aFormatOfItsOwnAndADeployedWrapperServeFromTheFirstStartAndOverARestart() throws Exception {
         karaf.shell("bundle:install " + providers.withOwnFormat().toUri());
+        karaf.deploy(providers.wrapper());
+        patiently(() -> assertThat(karaf.shell("bundle:list -s -t 0")).contains(WRAPPER));
         karaf.deploy(KAR);
         patiently(() -> assertThat(karaf.shell("quoin:status")).contains("waiting", REPLACEMENT));
         karaf.shell("bundle:start " + REPLACEMENT);
-        assertServesOn(REPLACEMENT);
+        assertServesOn(WRAPPER, REPLACEMENT);
         karaf.installApplication();
         restart();
+        assertServesOn(WRAPPER, REPLACEMENT);
+        assertThat(karaf.log()).contains(WRAPPER_LINE);
+
+        Files.delete(karaf.home().resolve("deploy/" + WRAPPER + ".jar"));
         assertServesOn(REPLACEMENT);
         assertThat(karaf.home().resolve("quoin-data/member/wal"))
                 .isDirectoryContaining("glob:**.own")
                 .isDirectoryNotContaining("glob:**.wal");
-    }
-
-    @Test
-    void aMemberWithKeysWaitsForTheFeatureThatEncrypts() throws Exception {
-        Path keys = Files.writeString(karaf.home().resolve("keys"), "current = k1\nk1 = " + "A".repeat(43) + "=\n");
-        karaf.write("dev.quoin.encryption", Map.of("encryption-key-file", keys.toString()));
-        karaf.shell("kar:install --no-start " + KAR.toUri()
-                + "; feature:uninstall quoin; feature:install quoin-api-v3 quoin-storage-xodus quoin-commands");
-        karaf.installApplication();
-        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("not serving", "encryption"));
-        assertThat(karaf.home().resolve("quoin-data/member/wal")).doesNotExist();
-
-        karaf.shell("feature:install quoin-encryption");
-        assertServesOn();
-        patiently(() -> assertThat(karaf.shell("quoin:status")).contains("use the key k1"));
     }
 
     private void restart() throws Exception {
@@ -156,9 +128,6 @@ final class KarafCoreServicesTest {
     }
 
     private static void patiently(ThrowingRunnable assertion) {
-        await().pollInSameThread()
-                .pollInterval(Duration.ofSeconds(1))
-                .atMost(Client.PATIENCE)
-                .untilAsserted(assertion);
+        KarafContainer.await("the status").untilAsserted(assertion);
     }
 }

@@ -2,7 +2,6 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
@@ -100,8 +99,7 @@ final class KarafDeployTest {
             // This command saves the configuration to a file in etc/.
             karaf.shell("config:property-get -p app value; bundle:stop dev.quoin.deploy");
             karaf = karaf.startedAgain();
-            Await.that("the plugin's start")
-                    .atMost(Client.PATIENCE)
+            KarafContainer.await("the plugin's start")
                     .untilAsserted(() -> assertThat(karaf.shell("bundle:list -s"))
                             .containsPattern("(Active|Waiting).*application.plugin"));
             String since = "(down," + second + ",)*down";

@@ -44,6 +44,7 @@ final class KarafHost implements AutoCloseable {
         new Shell(FETCHED).run("""
                 cp '%1$s/pom.xml' '%1$s/features.xml' .
                 if cksum pom.xml features.xml | cmp -s - fetched; then exit; fi
+                export MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1"
                 mvn -q dependency:copy
                 for name in camel cxf; do grep -v '<repository>' apache-$name-features.xml > $name.xml; done
                 mvn -q org.apache.karaf.tooling:karaf-maven-plugin:features-add-to-repository
@@ -98,18 +99,20 @@ final class KarafHost implements AutoCloseable {
                 .toUri();
     }
 
-    /** Installs an application with further features, and starts calling it. */
-    HostTraffic start(Application application, String... features) throws IOException, InterruptedException {
-        String host = "http://127.0.0.1:";
-        List<String> urls = application == Application.CAMEL
-                ? List.of(host + port + "/greeter", host + nativePort + "/greeter")
-                : List.of(host + port + "/cxf/greeter");
-        karaf.shell("feature:install host-%s %s; bundle:install -s %s"
+    /** Installs an application, and starts calling it. */
+    HostTraffic start(Application application) throws IOException, InterruptedException {
+        karaf.shell("feature:install host-%s; bundle:install -s %s"
                 .formatted(
                         application.name().toLowerCase(Locale.ROOT),
-                        String.join(" ", features),
-                        application == Application.CAMEL ? camelRoutes(urls) : cxfService()));
-        return new HostTraffic(urls);
+                        application == Application.CAMEL ? camelRoutes(urls(application)) : cxfService()));
+        return new HostTraffic(urls(application));
+    }
+
+    List<String> urls(Application application) {
+        String host = "http://127.0.0.1:";
+        return application == Application.CAMEL
+                ? List.of(host + port + "/greeter", host + nativePort + "/greeter")
+                : List.of(host + port + "/cxf/greeter");
     }
 
     /** Camel listens to all services. The dynamic import is the one that Karaf gives to a Blueprint file in {@code deploy/}. */

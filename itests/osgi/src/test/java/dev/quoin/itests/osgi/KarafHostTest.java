@@ -67,27 +67,15 @@ final class KarafHostTest {
     }
 
     @Test
-    void quoinLeavesCamelAlone() throws Exception {
-        try (HostTraffic traffic = host.start(Application.CAMEL)) {
-            installUpdateAndRemoveQuoin(traffic);
-        }
-    }
-
-    @Test
-    void quoinLeavesCxfAndTheHostsOwnLibrariesAlone() throws Exception {
-        try (HostTraffic traffic = host.start(Application.CXF, "host-scr", "host-consumer")) {
-            installUpdateAndRemoveQuoin(traffic);
-        }
-    }
-
-    @Test
-    void camelLeavesQuoinAlone() throws Exception {
+    void camelAndQuoinLeaveEachOtherAlone() throws Exception {
         installAfterQuoin(Application.CAMEL);
+        installAndRemoveQuoinBeside(Application.CAMEL, host.wiringAfter());
     }
 
     @Test
-    void cxfLeavesQuoinAlone() throws Exception {
+    void cxfWithTheHostsOwnLibrariesAndQuoinLeaveEachOtherAlone() throws Exception {
         installAfterQuoin(Application.CXF);
+        installAndRemoveQuoinBeside(Application.CXF, host.wiringAfter("feature:install host-scr host-consumer"));
     }
 
     /** Karaf prefers bundles that no feature manages to Quoin's private libraries. */
@@ -105,34 +93,30 @@ final class KarafHostTest {
         }
     }
 
-    private void installUpdateAndRemoveQuoin(HostTraffic traffic) throws Exception {
-        List<String> before = host.wiringAfter();
-        List<String> changes = List.of(
-                INSTALL + "; feature:install " + OPTIONAL_FEATURES,
-                // The manual's way to update.
-                "feature:uninstall " + OPTIONAL_FEATURES + "; " + REMOVE + "; " + INSTALL);
-        for (String change : changes) {
-            List<String> after = host.wiringAfter(change);
-            assertUnchanged(before, after);
-            assertThat(after)
+    private void installAndRemoveQuoinBeside(Application application, List<String> before) throws Exception {
+        try (HostTraffic traffic = new HostTraffic(host.urls(application))) {
+            List<String> beside = host.wiringAfter(INSTALL, "feature:install " + OPTIONAL_FEATURES);
+            assertUnchanged(before, beside);
+            assertThat(beside)
                     .filteredOn(line -> line.startsWith("org.apache.felix.scr/"))
                     .hasSize(1);
             try (Client client = new Client(port)) {
-                client.putWhenServed("change/" + change, "done");
+                client.putWhenServed("key/again", "2");
                 try (Writers<String> writers = client.startWriters(WRITE_PAUSE)) {
                     writers.awaitMore(10);
                     traffic.assertUndisturbed();
                     assertThat(writers.refusals()).isEmpty();
                 }
-                assertThat(client.range("change/")).hasSize(changes.indexOf(change) + 1);
+                assertThat(client.range("key")).containsOnlyKeys("key", "key/again");
             }
+            List<String> after = host.wiringAfter("feature:uninstall " + OPTIONAL_FEATURES, REMOVE);
+            assertUnchanged(before, after);
+            assertThat(after).hasSameSizeAs(before);
+            traffic.assertUndisturbed();
         }
-        List<String> after = host.wiringAfter(REMOVE);
-        assertUnchanged(before, after);
-        assertThat(after).hasSameSizeAs(before);
-        traffic.assertUndisturbed();
     }
 
+    /** Leaves the application running, and Quoin removed. */
     private void installAfterQuoin(Application application) throws Exception {
         List<String> quoin = host.wiringAfter(INSTALL).stream()
                 .filter(line -> line.startsWith("dev.quoin."))

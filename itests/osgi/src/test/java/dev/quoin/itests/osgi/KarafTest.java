@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.Tools;
+import io.grpc.Status;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("smoke")
 final class KarafTest {
+    private static final String LIMITS = " dev.quoin.limits";
+
     private final int port = Ports.free();
     private final int peerPort = Ports.free();
     private final Map<String, String> ports = Map.of(
@@ -45,6 +52,9 @@ final class KarafTest {
         client = new Client(port);
         // Others may have the usual ports. The member's file is left to the feature.
         karaf.configure(MemberSettings.ENDPOINT, ports);
+        assertThat(karaf.shell("system:version")).contains("4.4");
+        karaf.deploy(Path.of(System.getProperty("quoin.kar")));
+        client.putWhenServed("key/1", "1");
     }
 
     @AfterAll
@@ -58,9 +68,6 @@ final class KarafTest {
     @Test
     @Order(1)
     void servesOnceTheArchiveIsDeployedWithoutANetwork() throws Exception {
-        assertThat(karaf.shell("system:version")).contains("4.4");
-        karaf.deploy(Path.of(System.getProperty("quoin.kar")));
-        client.putWhenServed("key/1", "1");
         try (Watched watched = client.watch("key/")) {
             client.put("key/2", "2");
             assertThat(watched.next()).isEqualTo("key/2=2");
@@ -141,6 +148,44 @@ final class KarafTest {
     @Test
     @Order(5)
     @Tag("long")
+    void requestsWaitForAFilterThroughAnUpdateARefreshARestartAndAStopButNotAfterAnUninstall() throws Exception {
+        client.put("full/only", "v");
+        assertThat(Tools.quoin("limit", "set", "--prefix=full/", "--keys=1", "--endpoints=127.0.0.1:" + port)
+                        .status())
+                .isZero();
+        Await.until(
+                "the limit",
+                () -> client.tryPut("full/" + System.nanoTime(), "v").getCode() == Status.Code.RESOURCE_EXHAUSTED);
+
+        for (String command : new String[] {"bundle:update", "bundle:refresh", "bundle:restart"}) {
+            FutureTask<String> running = new FutureTask<>(() -> karaf.shell(command + LIMITS));
+            new Thread(running).start();
+            do {
+                assertThat(client.tryPut("full/more", "v").getCode())
+                        .as(command)
+                        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            } while (!running.isDone());
+            running.get();
+        }
+
+        for (String stop : new String[] {"bundle:stop" + LIMITS, "quoin:bundle stop limits"}) {
+            karaf.shell(stop);
+            await().atMost(Client.PATIENCE)
+                    .until(() -> Http.send("GET", "http://127.0.0.1:" + port + "/readyz", "")
+                            .body()
+                            .contains("its bundle is stopped or unresolved"));
+            FutureTask<Status> held = new FutureTask<>(() -> client.tryPut("full/more", "v"));
+            new Thread(held).start();
+            karaf.shell("bundle:start" + LIMITS);
+            assertThat(held.get().getCode()).as(stop).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        }
+        karaf.shell("bundle:uninstall" + LIMITS);
+        client.put("full/after-the-uninstall", "v");
+    }
+
+    @Test
+    @Order(6)
+    @Tag("long")
     void isThereAgainAfterItWasUninstalledAndInstalled() throws Exception {
         karaf.shell("feature:uninstall quoin");
         // Not one of the keys that are compared: the first may still be put.
@@ -155,7 +200,7 @@ final class KarafTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     @Tag("long")
     void keepsItsDataAndItsLastGoodSettingsWhenKarafIsStartedAgain() throws Exception {
         String named = "max-wal: unknown key; did you mean max-wals?";
@@ -176,25 +221,25 @@ final class KarafTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     @Tag("long")
     void readsAFileFromWindowsAndStartsInSpiteOfAMistypedEngine() throws Exception {
         Path file = karaf.home().resolve("etc").resolve(MemberSettings.MEMBER + ".cfg");
         Files.writeString(file, "\uFEFFStorage-Backend = mvstor\r\n" + Files.readString(file));
         String named = "no storage engine mvstor is installed";
-        await().atMost(Client.PATIENCE)
+        KarafContainer.await("the status")
                 .untilAsserted(() -> assertThat(karaf.shell("quoin:status")).contains(named));
         karaf = karaf.startedAgain();
         client.putWhenServed("key/2", "2");
 
         karaf.configure(MemberSettings.MEMBER, Map.of("storage-backend", "MVStore"));
-        await().atMost(Client.PATIENCE)
+        KarafContainer.await("the status")
                 .untilAsserted(() -> assertThat(karaf.shell("quoin:status")).doesNotContain("bad setting"));
         karaf.configure(MemberSettings.MEMBER, Map.of());
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     @Tag("long")
     void namesTheEngineThatWasUninstalledWhileInUse() throws Exception {
         karaf.shell("feature:install quoin-api-v3 quoin-storage-xodus quoin-commands; feature:uninstall quoin");
@@ -213,7 +258,7 @@ final class KarafTest {
 
     /** By the steps of the warning: first to where clean would delete it, then back. */
     @Test
-    @Order(9)
+    @Order(10)
     @Tag("long")
     void warnsOfAStoreInDataUntilItIsMoved() throws Exception {
         move("quoin-data", "data/quoin");
@@ -231,7 +276,7 @@ final class KarafTest {
         endpoint.put("data-dir", directory);
         karaf.configure(MemberSettings.ENDPOINT, endpoint);
         karaf.configure(MemberSettings.MEMBER, Map.of("data-dir", directory));
-        await().atMost(Client.PATIENCE)
+        KarafContainer.await("the status")
                 .untilAsserted(() -> assertThat(karaf.shell("quoin:status"))
                         .containsPattern("data directory +" + Pattern.quote(directory)));
         karaf.shell("quoin:bundle start server");

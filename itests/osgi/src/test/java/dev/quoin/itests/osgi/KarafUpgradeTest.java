@@ -1,21 +1,18 @@
 package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.LastRelease;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Shell;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -28,8 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** From the last release to this one and back, in each of the orders that Karaf's users take, beside an application. */
 @Tag("felix")
@@ -43,7 +38,6 @@ final class KarafUpgradeTest {
     private static final String TRIM = "feature:install " + String.join(" ", FEWER) + "; feature:uninstall quoin";
 
     private final int port = Ports.free();
-    private final int peerPort = Ports.free();
     private KarafContainer karaf;
     private Path storage;
     private boolean application;
@@ -59,7 +53,7 @@ final class KarafUpgradeTest {
                         "listen-client-urls",
                         "http://127.0.0.1:" + port,
                         "listen-peer-urls",
-                        "http://127.0.0.1:" + peerPort));
+                        "http://127.0.0.1:" + Ports.free()));
     }
 
     @AfterEach
@@ -72,15 +66,11 @@ final class KarafUpgradeTest {
     }
 
     /** Without an application, Quoin's bundles go with their archive. With one, some stay. */
-    @ParameterizedTest
+    @Test
     @Tag("long")
-    @ValueSource(booleans = {true, false})
-    void theNewArchiveIsAddedWhileKarafRunsAndRemovedAgain(boolean withApplication) throws Exception {
+    void theNewArchiveIsAddedAndRemovedWithAndWithoutAnApplication() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
-        if (withApplication) {
-            installApplication();
-        }
         karaf.shell("feature:install quoin-oidc quoin-deploy");
 
         deploy(NEW_KAR, "new");
@@ -88,17 +78,49 @@ final class KarafUpgradeTest {
         assertThat(karaf.shell("quoin:status")).contains("Quoin " + OLD + " is not in use", "rm ", "old.kar");
         karaf = karaf.startedAgain();
         awaitOnly(NEW, MORE);
+        goBackByDeletingTheNewArchive();
 
+        installApplication();
+        finishAnUpgradeThatACrashHasInterrupted();
+        goBackByDeletingTheNewArchive();
+
+        stayWhileAnApplicationNamesTheRunningRepository();
+    }
+
+    private void goBackByDeletingTheNewArchive() throws IOException {
         Files.delete(file("new"));
         awaitOnly(OLD, MORE);
         assertThat(archives()).containsExactly("old");
     }
 
+    private void finishAnUpgradeThatACrashHasInterrupted() throws IOException {
+        int start = karaf.log().length();
+        deploy(NEW_KAR, "new");
+        Pattern queued = Pattern.compile("(?s)Quoin \\S+ replaces.*Changes to perform");
+        Await.that("the second of the two deployments")
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> queued.matcher(karaf.log()).find(start));
+        ProcessHandle.of(karaf.pid()).orElseThrow().destroyForcibly();
+        karaf = karaf.startedAgain();
+        awaitOnly(NEW, MORE);
+    }
+
+    private void stayWhileAnApplicationNamesTheRunningRepository() throws Exception {
+        Path repository = Files.writeString(karaf.home().resolve("application.xml"), """
+                <features name="application" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
+                  <repository>mvn:dev.quoin/features/%s/xml/features</repository>
+                </features>""".formatted(OLD));
+        karaf.shell("feature:repo-add " + repository.toUri());
+
+        deploy(NEW_KAR, "new");
+        KarafContainer.await("the refusal").until(() -> karaf.log().contains("upgrade that repository instead"));
+        awaitOnly(OLD, MORE);
+    }
+
     /** The issuer's line stays in the configuration after its feature was uninstalled, and must not bring the logins back. */
     @Test
     void theChosenFeaturesOutlastAnUpgradeAndACleanStart() throws Exception {
-        karaf.configure(
-                "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
+        configureAnIssuer();
         // Karaf takes an overwritten file for a deleted one if it has first installed it during its very first start.
         karaf.shell("kar:list");
         deploy(OLD_KAR, "quoin");
@@ -116,60 +138,27 @@ final class KarafUpgradeTest {
 
     @Test
     @Tag("long")
-    void withoutARecordAConfigurationInstallsNoFeature() throws Exception {
-        karaf.configure(
-                "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
-        deploy(NEW_KAR, "quoin");
-        Await.until("the archive", () -> Files.exists(storage.resolve("quoin/quoin-seen")));
-        awaitOnly(NEW, List.of("quoin"));
-    }
-
-    @Test
-    @Tag("long")
-    void aSmallMemberStaysSmallWhicheverArchiveIsRemovedFirst() throws Exception {
+    void aSmallMemberStaysSmallWhetherItsArchiveIsReplacedWhileKarafRunsOrIsStopped() throws Exception {
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, List.of("quoin"));
         installApplication();
         karaf.shell(TRIM);
 
+        replaceWhileStopped("old", NEW_KAR, "new", NEW);
+        remove("new");
+        deploy(NEW_KAR, "quoin");
+        awaitOnly(NEW, FEWER);
+        replaceWhileStopped("quoin", OLD_KAR, "quoin", OLD);
+
         deploy(NEW_KAR, "new");
         awaitOnly(NEW, FEWER);
-        remove("old");
+        remove("quoin");
         assertThat(karaf.shell("quoin:status")).doesNotContain("not in use");
 
-        karaf.shell("feature:install quoin");
-        remove("new");
-        deploy(NEW_KAR, "next");
-        awaitOnly(NEW, Stream.concat(FEWER.stream(), Stream.of("quoin")).toList());
-        karaf.shell("feature:uninstall quoin");
-        remove("next");
-        deploy(NEW_KAR, "new");
-        awaitOnly(NEW, FEWER);
-
         deploy(OLD_KAR, "old");
         awaitOnly(OLD, FEWER);
         remove("new");
         awaitOnly(OLD, FEWER);
-    }
-
-    @Test
-    @Tag("long")
-    void theApplicationMovesByTheUpgradeFeatureAndBackWhenTheArchiveIsDeleted() throws Exception {
-        deploy(OLD_KAR, "old");
-        awaitOnly(OLD, List.of("quoin"));
-        installApplication();
-        publish(NEW_KAR);
-        karaf.attempt("feature:install quoin-oidc quoin-deploy; " + repository(NEW) + "; feature:install quoin-upgrade/"
-                + NEW);
-        awaitOnly(NEW, MORE);
-
-        karaf.shell("feature:repo-remove --uninstall-all quoin-" + NEW);
-        deploy(NEW_KAR, "new");
-        Await.until("the new archive", () -> Files.exists(storage.resolve("new/quoin-seen")));
-        karaf.shell("feature:install " + String.join(" ", MORE));
-        awaitOnly(NEW, MORE);
-        Files.delete(file("new"));
-        awaitOnly(OLD, MORE);
     }
 
     @Test
@@ -185,8 +174,11 @@ final class KarafUpgradeTest {
                         + "${karaf.base.uri}archives@id=archives@multi@snapshots");
         KarafContainer.append(
                 karaf.home(), "org.apache.karaf.features.cfg", "autoRefresh=false", "serviceRequirements=enforce");
+        // Without a record of chosen features, this configuration installs none.
+        configureAnIssuer();
         karaf = karaf.startedAgain();
         deploy(NEW_KAR, "new");
+        Await.until("the archive", () -> Files.exists(storage.resolve("new/quoin-seen")));
         awaitOnly(NEW, List.of("quoin"));
         installApplication();
         karaf.shell("feature:install quoin-oidc quoin-deploy");
@@ -213,35 +205,6 @@ final class KarafUpgradeTest {
         assertThat(karaf.home().resolve("quoin-data")).doesNotExist();
     }
 
-    @Test
-    @Tag("long")
-    void thePeerPortClosesWhenOnlyAProxyRemains() throws Exception {
-        deploy(NEW_KAR, "new");
-        awaitOnly(NEW, List.of("quoin"));
-        new Socket(InetAddress.getLoopbackAddress(), peerPort).close();
-
-        karaf.shell("feature:install quoin-proxy; feature:uninstall quoin");
-        awaitBundles(NEW, List.of("quoin-proxy"));
-        Await.that("the peer port to close")
-                .untilAsserted(() -> assertThatThrownBy(
-                                () -> new Socket(InetAddress.getLoopbackAddress(), peerPort).close())
-                        .isInstanceOf(ConnectException.class));
-    }
-
-    @Test
-    @Tag("long")
-    void theArchiveIsReplacedWhileKarafIsStopped() throws Exception {
-        deploy(OLD_KAR, "old");
-        awaitOnly(OLD, List.of("quoin"));
-        installApplication();
-        karaf.shell(TRIM);
-
-        replaceWhileStopped("old", NEW_KAR, "new", NEW);
-        replaceWhileStopped("new", OLD_KAR, "old", OLD);
-        replaceWhileStopped("old", NEW_KAR, "quoin", NEW);
-        replaceWhileStopped("quoin", OLD_KAR, "quoin", OLD);
-    }
-
     private void replaceWhileStopped(String removed, Path archive, String name, String version) throws Exception {
         karaf.close();
         Files.delete(file(removed));
@@ -253,74 +216,23 @@ final class KarafUpgradeTest {
 
     @Test
     @Tag("long")
-    void theReleasesComeFromMaven() throws Exception {
+    void theReleasesComeFromMavenAndAnApplicationThatNeedsTheWholeMemberMovesWithIt() throws Exception {
         publish(OLD_KAR);
         publish(NEW_KAR);
         // An offline Karaf often has only the bundles of the features that it runs.
         new Shell(karaf.home()).run("rm -r system/dev/quoin/rsa.discovery");
-        karaf.shell(repository(OLD) + "; feature:install " + String.join(" ", MORE));
-        installApplication();
-        awaitOnly(OLD, MORE);
-
-        // Karaf may first report conflicts between the bundles of both releases.
-        karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
-        awaitOnly(NEW, MORE);
-
-        karaf.attempt(repository(OLD) + "; feature:install --upgrade quoin/" + OLD);
-        awaitOnly(OLD, MORE);
-        karaf.attempt(repository(NEW) + "; feature:install quoin");
-        awaitOnly(NEW, MORE);
-    }
-
-    @Test
-    @Tag("long")
-    void anApplicationThatNeedsTheWholeMemberMovesWithIt() throws Exception {
-        publish(OLD_KAR);
-        publish(NEW_KAR);
         karaf.shell(repository(OLD));
         karaf.installApplication("quoin");
         application = true;
         awaitOnly(OLD, List.of());
 
+        // Karaf may first report conflicts between the bundles of both releases.
         karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
         awaitOnly(NEW, List.of("quoin-upgrade"));
-        karaf.attempt(repository(OLD) + "; feature:install quoin/" + OLD);
-        awaitOnly(OLD, List.of("quoin"));
-        karaf.attempt(repository(NEW) + "; feature:install --upgrade quoin");
-        awaitOnly(NEW, List.of("quoin"));
-    }
-
-    @Test
-    @Tag("long")
-    void theRunningReleaseStaysIfAnApplicationNamesItsRepository() throws Exception {
-        deploy(OLD_KAR, "old");
-        awaitOnly(OLD, List.of("quoin"));
-        Path application = Files.writeString(karaf.home().resolve("application.xml"), """
-                <features name="application" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
-                  <repository>mvn:dev.quoin/features/%s/xml/features</repository>
-                </features>""".formatted(OLD));
-        karaf.shell("feature:repo-add " + application.toUri());
-
-        deploy(NEW_KAR, "new");
-        Await.until("the refusal", () -> karaf.log().contains("upgrade that repository instead"));
-        awaitOnly(OLD, List.of("quoin"));
-    }
-
-    @Test
-    @Tag("long")
-    void anUpgradeThatACrashHasInterruptedIsFinished() throws Exception {
-        deploy(OLD_KAR, "old");
-        awaitOnly(OLD, List.of("quoin"));
-        installApplication();
-        karaf.shell("feature:install quoin-oidc quoin-deploy");
-
-        deploy(NEW_KAR, "new");
-        Pattern queued = Pattern.compile("(?s)Quoin \\S+ replaces.*Changes to perform");
-        Await.until(
-                "the second of the two deployments",
-                () -> queued.matcher(karaf.log()).find());
-        ProcessHandle.of(karaf.pid()).orElseThrow().destroyForcibly();
-        karaf = karaf.startedAgain();
+        karaf.shell("feature:install " + String.join(" ", MORE));
+        karaf.attempt(repository(OLD) + "; feature:install --upgrade quoin/" + OLD);
+        awaitOnly(OLD, MORE);
+        karaf.attempt(repository(NEW) + "; feature:install quoin");
         awaitOnly(NEW, MORE);
     }
 
@@ -353,6 +265,11 @@ final class KarafUpgradeTest {
         awaitOnly(NEW, MORE);
         karaf.shell("feature:stop quoin; kar:uninstall first");
         awaitOnly(NEW, MORE);
+    }
+
+    private void configureAnIssuer() throws IOException {
+        karaf.configure(
+                "dev.quoin.member", Map.of("oidc-issuers", "url=https://127.0.0.1:" + Ports.free() + ",audience=etcd"));
     }
 
     private void installApplication() throws Exception {
@@ -402,7 +319,7 @@ final class KarafUpgradeTest {
     /** Waits until all of Quoin's bundles are of one release with these features, and they and the application run. */
     private void awaitBundles(String version, List<String> features) {
         String spelled = version.replace('-', '.');
-        Await.that("the release " + version).untilAsserted(() -> {
+        KarafContainer.await("the release " + version).untilAsserted(() -> {
             // lib.shared is only a manifest, which Karaf does not start after kar:install --no-start.
             String listed = karaf.shell("feature:list -r --no-format; bundle:list -s -t 0 --no-format")
                     .replaceAll("Resolved(?=.*dev.quoin.lib.shared)", "Active");

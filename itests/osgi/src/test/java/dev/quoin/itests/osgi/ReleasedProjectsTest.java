@@ -12,17 +12,18 @@ import dev.quoin.itests.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The Maven projects among the last release's examples build and run with nothing changed but Quoin's version. {@link ReleasedBundlesTest}
- * and {@link BndRunTest} have the other examples.
+ * and {@link BndRunTest} have the other examples. A project is left out while it equals today's example, which other tests build.
  */
 @Tag("felix")
 @Tag("long")
@@ -31,8 +32,35 @@ final class ReleasedProjectsTest {
             "MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -ntp -DargLine=-XX:TieredStopAtLevel=1 ";
     private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"custom-distribution", "junit", "own-bundles", "pax-exam", "spring-boot"})
+    static List<String> changedProjects() throws IOException {
+        List<String> changed = new ArrayList<>();
+        for (String name : List.of("custom-distribution", "junit", "own-bundles", "pax-exam", "spring-boot")) {
+            if (hasChanged(name)) {
+                changed.add(name);
+            }
+        }
+        return changed;
+    }
+
+    /** Whether today's example lacks a file of the released one, or has changed more in it than Quoin's version. */
+    static boolean hasChanged(String example) throws IOException {
+        Path released = LastRelease.home().resolve("examples").resolve(example);
+        String version = thisVersion();
+        for (Path file : Trees.find(released, ".*(?<!\\.md)")) {
+            Path today = Path.of(System.getProperty("quoin.examples"), example).resolve(released.relativize(file));
+            if (Files.isRegularFile(file)
+                    && !(Files.exists(today)
+                            && Files.readString(today)
+                                    .replace(version, LastRelease.VERSION)
+                                    .equals(Files.readString(file)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("changedProjects")
     void runsWithThisVersion(String name, @TempDir Path directory) throws Exception {
         Program.output("cp", "-R", LastRelease.home().resolve("examples").resolve(name), directory);
         String versionOfQuoin = "(<quoin.version>|dev.quoin</groupId>\\s*<artifactId>[^<]*</artifactId>\\s*<version>)";

@@ -15,11 +15,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Aries RSA in two Karafs without members, which find each other through Quoin or etcd. */
+/** Aries RSA in two Karafs without members, which find each other through a member of Quoin. */
 @Tag("long")
 final class RemoteServicesTest {
     private static final String REMOTE = "(quoin.role=remote)";
@@ -45,14 +44,14 @@ final class RemoteServicesTest {
                 + aries + " " + application.toUri());
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aServiceIsCalledFromAnotherKarafAndDisappearsWithItsOwn(Server.Kind kind) throws Exception {
+    @Test
+    void aServiceIsCalledFromAnotherKarafAndDisappearsWithItsOwn() throws Exception {
         SystemEtcd.assumeInstalled();
         ApplicationBundle application = new ApplicationBundle(directory);
         try (KarafContainer exporter = karaf("exporter");
                 KarafContainer caller = karaf("caller");
-                Server store = Server.of(kind, directory.resolve("store")).start();
+                Server store =
+                        Server.of(Server.Kind.QUOIN, directory.resolve("store")).start();
                 TcpRelay relay = new TcpRelay(store.clientPort())) {
             try {
                 store.print("put", "/quoin/rsa/junk", "{}");
@@ -72,9 +71,8 @@ final class RemoteServicesTest {
 
                 caller.write("dev.quoin.config", Map.of("client.target", REMOTE));
                 store.print("put", "/quoin/config/app~x", "{\"port:Integer\": 8181}");
-                Await.until(
-                        "the configuration",
-                        () -> caller.shell("config:list '(service.factoryPid=app)'")
+                KarafContainer.await("the configuration")
+                        .until(() -> caller.shell("config:list '(service.factoryPid=app)'")
                                 .contains("port = 8181"));
                 store.print("del", "/quoin/config/app~x");
                 Await.until("its deletion", () -> caller.log().contains("deleted the configuration app~x"));

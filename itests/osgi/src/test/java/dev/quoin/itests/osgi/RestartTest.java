@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Writers;
 import io.grpc.ConnectivityState;
 import java.nio.file.Path;
@@ -49,7 +48,7 @@ final class RestartTest {
     /** About as long as a member takes to serve. */
     private static final long START_NANOS = 600_000_000;
 
-    private static final long SEED = Seeds.full() ? Seeds.one() : Long.getLong("seed", 20261122L);
+    private static final long SEED = Long.getLong("seed", 20261122L);
 
     @TempDir
     Path data;

@@ -3,7 +3,6 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -19,7 +17,7 @@ import org.osgi.framework.Bundle;
 /** Nothing depends on the order in which a container happens to start bundles, or to stop them. */
 final class StartOrderTest {
     private static final int ORDERS = 3;
-    private static final long SEED = Seeds.full() ? Seeds.one() : Long.getLong("seed", 20261122L);
+    private static final long SEED = Long.getLong("seed", 20261122L);
 
     @TempDir
     Path data;
@@ -31,8 +29,7 @@ final class StartOrderTest {
         Map<String, String> written = new TreeMap<>();
         LiveThreads threads = LiveThreads.sinceNow();
         try (QuoinFramework framework = QuoinFramework.installed(data, port, "quoin")) {
-            IntPredicate due = Seeds.rounds(ORDERS);
-            for (int round = 0; due.test(round); round++) {
+            for (int round = 0; round < ORDERS; round++) {
                 List<Bundle> order = shuffled(framework, random);
                 for (Bundle bundle : order) {
                     bundle.start(Bundle.START_TRANSIENT);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Searches trees of files. */
+/** Searches and copies trees of files. */
 final class Trees {
     private Trees() {}
 
@@ -19,6 +19,19 @@ final class Trees {
                             wanted.matcher(root.relativize(file).toString()).matches())
                     .sorted()
                     .toList();
+        }
+    }
+
+    /** Leaves out what a build has written. */
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path target = to.resolve(from.relativize(file));
+                if (!target.toString().contains("/target/")) {
+                    Files.createDirectories(target.getParent());
+                    Files.copy(file, target);
+                }
+            }
         }
     }
 }
