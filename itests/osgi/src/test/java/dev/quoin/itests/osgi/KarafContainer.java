@@ -23,12 +23,11 @@ final class KarafContainer implements AutoCloseable {
     static final String APPLICATION = "com.example.shop";
 
     private static final Path ARCHIVE = Path.of(System.getProperty("quoin.containers"), "apache-karaf.tar.gz");
-    private static final String CLIENT = "bin/client";
-    private static final String USER = "karaf";
     private static final String JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private final Path home;
     private final int shellPort;
+    private final KarafShell shell;
     private final Process process;
 
     private KarafContainer(Path home, int shellPort) throws IOException {
@@ -40,6 +39,7 @@ final class KarafContainer implements AutoCloseable {
         karaf.environment().put("JAVA_HOME", KarafJava.home().toString());
         karaf.environment().put("EXTRA_JAVA_OPTS", JVM);
         process = karaf.start();
+        shell = new KarafShell(shellPort);
     }
 
     /** Unpacks Karaf into a directory and starts it. */
@@ -61,7 +61,7 @@ final class KarafContainer implements AutoCloseable {
         append(
                 home,
                 "users.properties",
-                USER + "=" + USER + ",_g_:admingroup",
+                KarafShell.USER + "=" + KarafShell.USER + ",_g_:admingroup",
                 "_g_\\:admingroup=group,admin,manager,viewer,systembundles,ssh");
         return new KarafContainer(home, shellPort);
     }
@@ -114,22 +114,22 @@ final class KarafContainer implements AutoCloseable {
     String shell(String commands) throws IOException, InterruptedException {
         long end = System.nanoTime() + Client.PATIENCE.toNanos();
         while (true) {
-            Path output = Files.createTempFile(home, "shell", ".txt");
-            int status = runOnce(commands, output);
-            String printed = Files.readString(output);
-            if (status == 0) {
+            KarafShell.Result result = shell.run(commands);
+            String printed = result.printed();
+            if (result.succeeded()) {
                 return printed;
             }
             // The shell answers before it has all of its commands.
             if (!printed.contains("Command not found") || System.nanoTime() > end) {
                 throw new AssertionError(commands + ": " + printed);
             }
+            Thread.sleep(KarafShell.POLL_INTERVAL.toMillis());
         }
     }
 
     /** Runs commands that may end with an error. */
-    void attempt(String commands) throws IOException, InterruptedException {
-        runOnce(commands, Files.createTempFile(home, "shell", ".txt"));
+    void attempt(String commands) throws IOException {
+        shell.run(commands);
     }
 
     /** What Karaf offers at the end of a line, asked within a session as its console asks at a tab. */
@@ -142,40 +142,9 @@ final class KarafContainer implements AutoCloseable {
                 echo $found""".formatted(line, line.length()));
     }
 
-    /** Runs commands once, and returns how that ended. */
-    private int runOnce(String commands, Path output) throws IOException, InterruptedException {
-        ProcessBuilder client = new ProcessBuilder(
-                        home.resolve(CLIENT).toString(),
-                        "-h",
-                        "127.0.0.1",
-                        "-a",
-                        Integer.toString(shellPort),
-                        "-u",
-                        USER,
-                        "-p",
-                        USER,
-                        "-r",
-                        Long.toString(Client.PATIENCE.toSeconds()),
-                        "-d",
-                        "1",
-                        commands)
-                .redirectErrorStream(true);
-        client.environment().put("JAVA_HOME", KarafJava.home().toString());
-        client.environment().put("EXTRA_JAVA_OPTS", JVM);
-        Process running = client.redirectOutput(output.toFile()).start();
-        try {
-            if (!running.waitFor(3 * Client.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError(commands + " goes on and on: " + Files.readString(output));
-            }
-        } finally {
-            running.destroyForcibly();
-        }
-        return running.exitValue();
-    }
-
     /** A wait for something that only the shell tells. */
     static ConditionFactory await(String what) {
-        return Await.that(what);
+        return Await.that(what).pollInterval(KarafShell.POLL_INTERVAL);
     }
 
     long pid() {
@@ -225,6 +194,7 @@ final class KarafContainer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
+            shell.close();
             process.destroy();
             if (!process.waitFor(Client.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException("Karaf does not end");
