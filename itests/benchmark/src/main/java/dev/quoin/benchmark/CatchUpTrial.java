@@ -4,7 +4,6 @@ import dev.quoin.benchmark.PacedWrites.Pace;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import java.io.IOException;
@@ -129,7 +128,7 @@ final class CatchUpTrial implements AutoCloseable {
                 follower.server().stop();
             }
             Await.millis(millis);
-            double heap = liveHeapMebibytes(leader);
+            double heap = leader.liveHeapMebibytes();
             long back = System.nanoTime();
             if (paused) {
                 follower.server().resume();
@@ -195,12 +194,6 @@ final class CatchUpTrial implements AutoCloseable {
             }
         }
         return new Sent(snapshots, bytes);
-    }
-
-    /** Both kinds collect their garbage for a profile of the heap. */
-    private static double liveHeapMebibytes(ServerProcess member) throws IOException {
-        Http.get(member.server().endpoint() + "/debug/pprof/heap?gc=1");
-        return member.metric("go_memstats_heap_alloc_bytes|jvm_memory_used_bytes\\{area=\"heap\"\\}") / (1 << 20);
     }
 
     private static void awaitRead(ServerProcess member) {

@@ -24,6 +24,7 @@ public final class Main {
             "--store",
             "--objects",
             "--ordinary",
+            "--soak",
             "--recipes",
             "--encryption",
             "--catch-up");
@@ -72,6 +73,7 @@ public final class Main {
                 case "--store" -> StoreRows.run(pair);
                 case "--objects" -> ObjectRows.run(pair);
                 case "--ordinary" -> new OrdinaryRows(pair).run();
+                case "--soak" -> new SoakRows(pair).run();
                 case "--light" -> new OrdinaryRows(pair).runLight();
                 case "--distributions" -> new DistributionRows(pair).run();
                 case "--million" -> new LargeRows(pair).manyKeys();

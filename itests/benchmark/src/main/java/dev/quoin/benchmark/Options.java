@@ -35,6 +35,8 @@ final class Options {
     boolean smoke;
     int leaderKills = 40;
     int updateRate = 5;
+    int soakMinutes = 60;
+    String soakMemory = "512m";
     private Pattern only = Pattern.compile("");
 
     private static Path peer(String release) {
@@ -63,6 +65,7 @@ final class Options {
                         "--light",
                         "--distributions",
                         "--ordinary",
+                        "--soak",
                         "--limits",
                         "--encryption",
                         "--recipes",
@@ -87,6 +90,8 @@ final class Options {
                 case "--only" -> options.only = Pattern.compile(value);
                 case "--leader-kills" -> options.leaderKills = Integer.parseInt(value);
                 case "--update-rate" -> options.updateRate = Integer.parseInt(value);
+                case "--minutes" -> options.soakMinutes = Integer.parseInt(value);
+                case "--memory" -> options.soakMemory = value;
                 case "--smoke" -> {
                     options.etcd = DEBIAN_ETCD;
                     options.etcdWithV2 = DEBIAN_ETCD;
@@ -147,6 +152,8 @@ final class Options {
               --objects         three new members with mutual TLS: after 100,000 small puts, values of 4 kB and of 100 kB
               --ordinary        the load of --light for an hour, while leaders fail ("paced"), the same load beside busy loops
                                 ("overloaded"), and lone puts ("mutual TLS")
+              --soak            three members of Quoin alone under the load of --light, while leaders fail: their memory, threads,
+                                open files and disk space, minute by minute
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --growth          the CPU time of five jobs at one size and at ten times that size
               --cluster         three members of each
@@ -176,7 +183,9 @@ final class Options {
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
               --shared          servers and driver share processors 0 and 1
               --leader-kills=N  how often --cluster kills the leader (40)
-              --update-rate=N   the updates a second of --light and --ordinary (5)
+              --update-rate=N   the updates a second of --light, --ordinary and --soak (5)
+              --minutes=N       the length of --soak (60)
+              --memory=SIZE     the memory for which the members of --soak size themselves (512m)
               --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing
 
             QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";

@@ -54,10 +54,16 @@ final class OrdinaryLoad implements AutoCloseable {
         this.channels = ports.stream().map(OrdinaryLoad::connect).toList();
     }
 
-    /** Starts the load. An update that takes longer than the interval delays the next one, and the lost time is not made up. */
-    static OrdinaryLoad start(List<Integer> ports, Duration updateInterval) {
-        OrdinaryLoad load = new OrdinaryLoad(ports);
-        load.repeat(updateInterval, load::update);
+    /**
+     * Starts the load on the members that {@link Outages} spares. An update that takes longer than its interval delays the next one, and
+     * the lost time is not made up.
+     */
+    static OrdinaryLoad start(ClusterProcesses cluster, int updatesPerSecond) {
+        // A leader does more than a follower, so the measured members must include it.
+        cluster.moveLeaderTo(cluster.members().getFirst());
+        OrdinaryLoad load = new OrdinaryLoad(
+                Outages.spared(cluster).stream().map(ServerProcess::port).toList());
+        load.repeat(Duration.ofSeconds(1).dividedBy(updatesPerSecond), load::update);
         load.repeat(Duration.ofSeconds(1), number -> load.threads.execute(() -> load.attempt(load::holdLease, number)));
         return load;
     }

@@ -2,7 +2,6 @@ package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -80,11 +79,7 @@ final class OrdinaryRows {
     }
 
     private OrdinaryLoad load(ClusterProcesses cluster) {
-        // A leader does more than a follower, so the measured members of both clusters must include it.
-        cluster.moveLeaderTo(cluster.members().get(0));
-        return OrdinaryLoad.start(
-                Outages.spared(cluster).stream().map(ServerProcess::port).toList(),
-                Duration.ofSeconds(1).dividedBy(options.updateRate));
+        return OrdinaryLoad.start(cluster, options.updateRate);
     }
 
     private void light(List<ClusterProcesses> clusters) throws IOException {

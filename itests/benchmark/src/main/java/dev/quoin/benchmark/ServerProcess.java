@@ -136,6 +136,12 @@ final class ServerProcess implements AutoCloseable {
         return sum;
     }
 
+    /** Needs {@code --enable-pprof}. Both kinds collect their garbage for a profile of the heap. */
+    double liveHeapMebibytes() throws IOException {
+        Http.get(server.endpoint() + "/debug/pprof/heap?gc=1");
+        return metric("go_memstats_heap_alloc_bytes|jvm_memory_used_bytes\\{area=\"heap\"\\}") / (1 << 20);
+    }
+
     Subject subject() {
         return subject;
     }
