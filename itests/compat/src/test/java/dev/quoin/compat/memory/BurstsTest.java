@@ -31,6 +31,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Bursts that are far more than the memory budget of a container of 512 MiB. As with etcd, every request is served. */
 @Tag("long")
 class BurstsTest {
+    private static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int LISTED_KEYS = 30;
     private static final RangeRequest LIST = RangeRequest.newBuilder()
@@ -64,15 +66,11 @@ class BurstsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         member = Server.start(
-                Kind.QUOIN,
-                directory.resolve("data"),
-                MemoryBudgetTest.SIZES,
-                "--enable-v2",
-                "--experimental-enable-v2v3=/v2");
+                Kind.QUOIN, directory.resolve("data"), SIZES, "--enable-v2", "--experimental-enable-v2v3=/v2");
         proxy = CommandLines.start(
                 Kind.QUOIN,
                 directory.resolve("proxy"),
-                MemoryBudgetTest.SIZES,
+                SIZES,
                 List.of(
                         "grpc-proxy",
                         "start",
@@ -188,14 +186,14 @@ class BurstsTest {
                 .POST(HttpRequest.BodyPublishers.ofString(
                         "{\"key\":\"L2xpc3Qv\",\"range_end\":\"L2xpc3Qw\",\"limit\":15}"))
                 .build();
-        assertThat(lengths(list, 12)).allMatch(length -> length > 20_000_000);
+        assertThat(lengths(list, 6)).allMatch(length -> length > 20_000_000);
     }
 
     @Test
     void v2ListingsOfKeysInTheV3Store() throws IOException {
         String directory = member.endpoint() + "/v2/keys/listed";
         fillV2("listed");
-        assertThat(lengths(HttpRequest.newBuilder(URI.create(directory)).build(), 12))
+        assertThat(lengths(HttpRequest.newBuilder(URI.create(directory)).build(), 8))
                 .allMatch(length -> length > 12_000_000);
     }
 

@@ -3,7 +3,6 @@ package dev.quoin.compat.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -27,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A connection whose calls read their responses only when they are told to. */
 final class Connection implements AutoCloseable {
-    private static final long PATIENCE_MINUTES = Seeds.full() ? 10 : 1;
+    private static final long PATIENCE_MINUTES = 5;
 
     private final ManagedChannel channel;
 

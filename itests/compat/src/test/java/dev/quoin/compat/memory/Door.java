@@ -18,6 +18,7 @@ sealed interface Door {
     /** As the member's metrics name it: {@code Service/Method}, or a listener and a path. */
     String name();
 
+    /** Sends more than the heap of {@link MemoryBudgetTest}'s member would hold. */
     void send(Load load, Flood flood) throws IOException;
 
     /**
@@ -32,14 +33,14 @@ sealed interface Door {
         public void send(Load load, Flood flood) throws IOException {
             String method = Methods.named(name).getFullMethodName();
             switch (load) {
-                case LARGEST -> flood.grpc(method, largest(), false, 3, 60);
-                case UNFINISHED -> flood.grpc(method, largest(), false, 6, 40);
+                case LARGEST -> flood.grpc(method, largest(), false, 3, 25);
+                case UNFINISHED -> flood.grpc(method, largest(), false, 6, 17);
                 case EXPANDING -> {
                     // One that never fits, and one that fits a few times.
-                    flood.grpc(method, expanding(BIG_BYTES), true, 2, 10);
-                    flood.grpc(method, expanding(BIG_BYTES / 10), true, 2, 20);
+                    flood.grpc(method, expanding(BIG_BYTES), true, 2, 4);
+                    flood.grpc(method, expanding(BIG_BYTES / 25), true, 2, 20);
                 }
-                case UNREAD -> flood.grpc(method, message("x").toByteArray(), false, 3, 400);
+                case UNREAD -> flood.grpc(method, message("x").toByteArray(), false, 3, 170);
             }
         }
 
@@ -89,6 +90,7 @@ sealed interface Door {
      * @param unread method, target and body of a request with a large response
      */
     record Http(String name, String line, String body, String expanding, String unread) implements Door {
+        private static final int CONNECTIONS = 70;
         private static final Pattern MANY = Pattern.compile("MANY([^,]*,)");
 
         /** A page that ignores its body. */
@@ -100,13 +102,14 @@ sealed interface Door {
         public void send(Load load, Flood flood) {
             switch (load) {
                 case LARGEST, UNFINISHED ->
-                    flood.http(request(line, "", body.replace("BIG", "x".repeat(BIG_BYTES))), 150);
+                    flood.http(request(line, "", body.replace("BIG", "x".repeat(BIG_BYTES))), CONNECTIONS);
                 case EXPANDING -> {
-                    flood.http(expanding(900_000), 20);
-                    flood.http(expanding(150_000), 60);
+                    flood.http(expanding(900_000), 8);
+                    flood.http(expanding(60_000), 60);
                     if (expanding.isEmpty()) {
                         flood.http(
-                                request(line, "a: " + "x".repeat(900_000) + "\r\n", body.replace("BIG", "xxxx")), 100);
+                                request(line, "a: " + "x".repeat(900_000) + "\r\n", body.replace("BIG", "xxxx")),
+                                CONNECTIONS);
                     }
                 }
                 case UNREAD -> {
@@ -114,7 +117,7 @@ sealed interface Door {
                     String one = new String(
                             request(words[0] + " " + words[1], "", words.length > 2 ? words[2] : ""),
                             StandardCharsets.US_ASCII);
-                    flood.http(one.repeat(20).getBytes(StandardCharsets.US_ASCII), 150);
+                    flood.http(one.repeat(20).getBytes(StandardCharsets.US_ASCII), CONNECTIONS);
                 }
             }
         }

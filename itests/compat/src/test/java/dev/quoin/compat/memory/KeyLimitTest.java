@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
@@ -24,17 +23,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are over a million small ones. */
+/** Whatever keys a member accepts it lists, starts on, and deletes at once for watchers. */
 @Tag("long")
 class KeyLimitTest {
     private static final int PUTS_PER_TXN = 125;
 
-    /** All keys of the default run, and as many as the client's heap holds. */
     private static final int LISTED_MAX = 100_000;
 
     private static final ByteString FROM = bytes("/");
@@ -43,15 +40,15 @@ class KeyLimitTest {
     @TempDir
     Path directory;
 
+    /** The first has the memory of a container of 512 MiB. */
     @ParameterizedTest
-    @CsvSource({"16, 1000000, 176m", "1000, 120000, 320m"})
-    void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, int fullKeys, String fullHeap) throws Exception {
-        // The client's heap does not hold the list of a lease with all keys of the full size.
-        boolean leased = keyBytes > 100 && !Seeds.full();
-        Map<String, String> heap = Map.of("QUOIN_HEAP", Seeds.full() ? fullHeap : "96m");
+    @CsvSource({"229m, 85m, 40, false, 1000000", "96m, 48m, 1000, true, 5000"})
+    void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(
+            String heap, String direct, int keyBytes, boolean leased, int keysMin) throws Exception {
+        Map<String, String> memory = Map.of("QUOIN_HEAP", heap, "QUOIN_DIRECT", direct);
         Path data = directory.resolve("data");
         long keys;
-        try (Server server = Server.start(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000");
+        try (Server server = Server.start(Kind.QUOIN, data, memory);
                 Client client = new Client(server)) {
             long lease = leased
                     ? client.leases()
@@ -60,8 +57,8 @@ class KeyLimitTest {
                                     .build())
                             .getID()
                     : 0;
-            keys = fill(client, keyBytes, lease, Long.MAX_VALUE);
-            assertThat(keys).isGreaterThan(Seeds.full() ? fullKeys : 5_000);
+            keys = fill(client, keyBytes, lease);
+            assertThat(keys).isGreaterThan(keysMin);
             assertThat(server.log()).contains("the replicated state has reached its memory limit");
             if (leased) {
                 LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
@@ -73,40 +70,11 @@ class KeyLimitTest {
             }
             server.kill();
         }
-        try (Server server = Server.launch(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000")) {
+        try (Server server = Server.launch(Kind.QUOIN, data, memory)) {
             awaitLeader(server);
             listAndDelete(server, keys);
-            assertThat(server.etcdctl("alarm", "disarm").status()).isZero();
-            assertThat(server.etcdctl("put", "after", "1").text()).contains("OK");
-        }
-    }
-
-    @Test
-    void holdsAMillionKeysInTheHeapOfASmallContainerAndDeletesThemAtOnceForWatchers() throws Exception {
-        int keys = 1_000_000;
-        Map<String, String> memory = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
-        try (Server server = Server.start(Kind.QUOIN, directory.resolve("data"), memory);
-                Client writer = new Client(server);
-                Connection client = new Connection(server)) {
-            assertThat(fill(writer, 40, 0, keys)).isEqualTo(keys);
-            WatchCreateRequest.Builder all =
-                    WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(END);
-            Connection.Call<WatchResponse> whole = client.watch(all);
-            deleteAll(client, keys);
-            assertThat(whole.next().getEventsCount()).isEqualTo(keys);
-
-            long revision = keys / PUTS_PER_TXN + 2L;
-            Connection.Call<WatchResponse> fragments =
-                    client.watch(all.setFragment(true).setStartRevision(revision));
-            int events = 0;
-            WatchResponse fragment;
-            do {
-                fragment = fragments.next();
-                assertThat(fragment.getEventsList())
-                        .allMatch(event -> event.getKv().getModRevision() == revision);
-                events += fragment.getEventsCount();
-            } while (fragment.getFragment());
-            assertThat(events).isEqualTo(keys);
+            server.print("alarm", "disarm");
+            assertThat(server.print("put", "after", "1")).contains("OK");
         }
     }
 
@@ -129,10 +97,10 @@ class KeyLimitTest {
                 .count();
     }
 
-    /** Puts keys until there are {@code wanted} or that is refused; returns their number. */
-    private static long fill(Client client, int keyBytes, long lease, long wanted) {
-        ByteString value = ByteString.copyFrom(new byte[Seeds.full() ? 256 : 8]);
-        for (long keys = 0; keys < wanted; keys += PUTS_PER_TXN) {
+    /** Puts keys until that is refused, and returns their number. */
+    private static long fill(Client client, int keyBytes, long lease) {
+        ByteString value = ByteString.copyFrom(new byte[8]);
+        for (long keys = 0; ; keys += PUTS_PER_TXN) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (long i = keys; i < keys + PUTS_PER_TXN; i++) {
                 String key = "/" + (1_000_000_000 + i * 7_919_317 % 999_999_937);
@@ -149,7 +117,6 @@ class KeyLimitTest {
                 return keys;
             }
         }
-        return wanted;
     }
 
     private static void listAndDelete(Server server, long keys) throws InterruptedException {
@@ -164,12 +131,15 @@ class KeyLimitTest {
             assertThat(listed.getCount()).isEqualTo(keys);
             assertThat((long) listed.getKvsCount()).isEqualTo(Math.min(keys, LISTED_MAX));
 
-            ByteString someEnd = listed.getKvs(listed.getKvsCount() / 2).getKey();
-            Connection.Call<WatchResponse> watch =
-                    client.watch(WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(someEnd));
+            WatchCreateRequest.Builder all =
+                    WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(END);
+            Connection.Call<WatchResponse> whole = client.watch(all);
             deleteAll(client, keys);
-            WatchResponse events = watch.next();
-            assertThat(events.getEventsCount()).isEqualTo(listed.getKvsCount() / 2);
+            WatchResponse events = whole.next();
+            assertThat((long) events.getEventsCount()).isEqualTo(keys);
+            long revision = events.getHeader().getRevision();
+            assertThat(eventsInFragments(client.watch(all.setFragment(true).setStartRevision(revision)), revision))
+                    .isEqualTo(keys);
             RangeRequest count = RangeRequest.newBuilder()
                     .setKey(FROM)
                     .setRangeEnd(END)
@@ -179,10 +149,22 @@ class KeyLimitTest {
             assertThat(client.keyValues().range(count).getCount()).isZero();
             client.keyValues()
                     .compact(CompactionRequest.newBuilder()
-                            .setRevision(events.getHeader().getRevision())
+                            .setRevision(revision)
                             .setPhysical(true)
                             .build());
         }
+    }
+
+    private static long eventsInFragments(Connection.Call<WatchResponse> fragments, long revision)
+            throws InterruptedException {
+        long events = 0;
+        WatchResponse fragment;
+        do {
+            fragment = fragments.next();
+            assertThat(fragment.getEventsList()).allMatch(event -> event.getKv().getModRevision() == revision);
+            events += fragment.getEventsCount();
+        } while (fragment.getFragment());
+        return events;
     }
 
     private static void deleteAll(Connection client, long keys) {

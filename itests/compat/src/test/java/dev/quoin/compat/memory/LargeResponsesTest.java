@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.itests.support.Client;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.itests.support.SystemEtcd;
@@ -40,13 +39,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each test has a member of its own, whose values take more than its heap and its direct memory. With {@code -Dfull} it lists 1.2 GB. */
+/** One member, whose values take more than its heap. */
 @Tag("long")
 class LargeResponsesTest {
     private static final int KEYS = 100;
@@ -57,30 +57,36 @@ class LargeResponsesTest {
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(FROM).setRangeEnd(END).build();
 
-    @TempDir
-    Path directory;
+    private static Server server;
 
-    private Server server;
-
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
         server = Server.start(Kind.QUOIN, directory.resolve("data"), SMALL, "--compatibility-level=3.7");
     }
 
-    /** Checks that the member has survived the test, and stops it. */
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
     @AfterEach
-    void stop() throws IOException {
-        try (Server member = server;
-                Connection client = new Connection(member)) {
+    void theMemberHasSurvived() {
+        try (Connection client = new Connection(server)) {
             assertThat(client.keyValues().put(put(0).build()).hasHeader()).isTrue();
             assertIs(client.keyValues().range(single(0)).getKvs(0), 0);
         }
     }
 
-    private void fill() throws IOException {
+    /** Puts the keys unless an earlier test has left them. */
+    private static void fill() {
         try (Connection client = new Connection(server)) {
-            for (int i = 0; i < KEYS; i++) {
-                client.keyValues().put(put(i).build());
+            if (client.keyValues()
+                            .range(ALL.toBuilder().setCountOnly(true).build())
+                            .getCount()
+                    < KEYS) {
+                for (int i = 0; i < KEYS; i++) {
+                    client.keyValues().put(put(i).build());
+                }
             }
         }
     }
@@ -186,14 +192,14 @@ class LargeResponsesTest {
                 .addSuccess(list);
         try (Connection client = new Connection(server)) {
             TxnResponse response = client.keyValues().txn(txn.build());
-            assertIs(response.getResponses(0).getResponsePut().getPrevKv(), 0);
+            KeyValue previous = response.getResponses(0).getResponsePut().getPrevKv();
+            assertIs(previous, 0);
             assertWhole(response.getResponses(1).getResponseRange().getKvsList());
             assertThat(response.getResponses(1).getResponseRange().getKvs(0).getVersion())
-                    .isEqualTo(2);
+                    .isEqualTo(previous.getVersion() + 1);
         }
         server.kill();
-        server.close();
-        start();
+        server.start();
         try (Connection client = new Connection(server)) {
             assertWhole(client.keyValues().range(ALL).getKvsList());
         }
@@ -256,36 +262,34 @@ class LargeResponsesTest {
 
     @Test
     void answersEtcdctlInPieces() throws Exception {
-        int keys = Seeds.full() ? 1200 : 10;
-        try (Connection client = new Connection(server)) {
-            for (int i = 0; i < keys; i++) {
-                client.keyValues().put(put(i).build());
-            }
-            // Not this JVM's client: its heap is too small.
-            ProcessBuilder get = new ProcessBuilder(
-                    SystemEtcd.CLIENT.toString(),
-                    "--endpoints=" + server.endpoint(),
-                    "--command-timeout=10m",
-                    "--keepalive-timeout=10m",
-                    "get",
-                    "/box/",
-                    "--prefix",
-                    "--write-out=protobuf");
-            get.environment().put("ETCDCTL_API", "3");
-            Process etcdctl = get.redirectErrorStream(true).start();
-            assertThat(etcdctl.getInputStream().transferTo(OutputStream.nullOutputStream()))
-                    .isBetween((long) keys * VALUE_BYTES, keys * (VALUE_BYTES + 100L));
-            assertThat(etcdctl.waitFor()).isZero();
+        fill();
+        ProcessBuilder get = new ProcessBuilder(
+                SystemEtcd.CLIENT.toString(),
+                "--endpoints=" + server.endpoint(),
+                "--command-timeout=5m",
+                "--keepalive-timeout=5m",
+                "get",
+                "/box/",
+                "--prefix",
+                "--write-out=protobuf");
+        get.environment().put("ETCDCTL_API", "3");
+        Process etcdctl = get.redirectErrorStream(true).start();
+        assertThat(etcdctl.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                .isBetween((long) KEYS * VALUE_BYTES, KEYS * (VALUE_BYTES + 100L));
+        assertThat(etcdctl.waitFor()).isZero();
+    }
 
-            if (Seeds.full()) {
-                RequestOp.Builder list = RequestOp.newBuilder().setRequestRange(ALL);
-                TxnRequest twice = TxnRequest.newBuilder()
-                        .addSuccess(list)
-                        .addSuccess(list)
-                        .build();
-                assertThat(client.call(KVGrpc.getTxnMethod(), twice).status().getCode())
-                        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            }
+    @Test
+    void refusesAResponseThatIsTooLargeForAGrpcMessage() {
+        fill();
+        TxnRequest.Builder lists = TxnRequest.newBuilder();
+        while ((long) lists.getSuccessCount() * KEYS * VALUE_BYTES <= Integer.MAX_VALUE) {
+            lists.addSuccess(RequestOp.newBuilder().setRequestRange(ALL));
+        }
+        try (Connection client = new Connection(server)) {
+            Status status = client.call(KVGrpc.getTxnMethod(), lists.build()).status();
+            assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            assertThat(status.getDescription()).contains("the limit of a gRPC message");
         }
     }
 

@@ -34,6 +34,7 @@ final class LargestWrites implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicInteger puts = new AtomicInteger();
     private final AtomicInteger transactions = new AtomicInteger();
+    private final AtomicInteger failedCalls = new AtomicInteger();
     private final Set<Status.Code> failures = ConcurrentHashMap.newKeySet();
 
     /** Spreads the writers over the members. */
@@ -68,6 +69,7 @@ final class LargestWrites implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 if (closed.getCount() > 0) {
                     failures.add(e.getStatus().getCode());
+                    failedCalls.incrementAndGet();
                     pause();
                 }
             }
@@ -101,6 +103,11 @@ final class LargestWrites implements AutoCloseable {
     /** Whether so many puts, and as many transactions, have been acknowledged. */
     boolean haveWritten(int count) {
         return puts.get() >= count && transactions.get() >= count;
+    }
+
+    /** Whether so many calls have failed for each writer. */
+    boolean haveFailed(int count) {
+        return failedCalls.get() >= count * threads.size();
     }
 
     Set<Status.Code> failures() {

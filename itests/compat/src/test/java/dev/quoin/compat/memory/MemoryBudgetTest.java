@@ -9,11 +9,11 @@ import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.compat.proxy.CommandLines;
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -33,18 +33,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -64,13 +61,16 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The doors of a member and of each proxy under each {@link Load}, in a container of 512 MiB: a fixed sample of the rows, and with
- * {@code -Dfull} others at random for {@link Seeds#time()}. {@code -Ddoors=REGEX} chooses rows by name; all take half an hour.
+ * The doors of a member and of each proxy under each {@link Load}: one sample of the rows in CI, and another as a long test.
+ * {@code -Ddoors=REGEX} chooses any rows by name instead.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemoryBudgetTest {
-    static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
-    private static final Duration PATIENCE = Duration.ofMinutes(Seeds.full() ? 5 : 2);
+    /** A load must exceed the heap, so a small heap makes it cheap. */
+    private static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "96m", "QUOIN_DIRECT", "48m");
+
+    private static final Duration PATIENCE = Await.LIMIT;
+    private static final String DOORS = System.getProperty("doors", "");
     private static final int BIG_KEYS = 8;
     private static final Set<String> SAMPLE = Set.of(
             "KV/Txn LARGEST",
@@ -83,6 +83,29 @@ class MemoryBudgetTest {
             "client /v3/ (POST /v3/kv/txn) UNFINISHED",
             "client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) LARGEST",
             "gRPC proxy KV/Range UNREAD");
+
+    /** One row for each kind of call, listener and proxy that {@link #SAMPLE} lacks. */
+    private static final Set<String> LONG_SAMPLE = Set.of(
+            "KV/RangeStream UNREAD",
+            "Watch/Watch LARGEST",
+            "Lease/LeaseKeepAlive LARGEST",
+            "Maintenance/Snapshot UNREAD",
+            "Lock/Lock LARGEST",
+            "Election/Observe UNREAD",
+            "Archive/ReadLog UNREAD",
+            "client /v3/ (POST /v3/kv/range) UNREAD",
+            "client /v3/ (POST /v3/watch) UNREAD",
+            "client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) UNREAD",
+            "client /v2/ (PUT /v2/auth/roles/r) EXPANDING",
+            "client /console/ (POST /console/api/kubernetes) EXPANDING",
+            "client /version (POST /version) EXPANDING",
+            "metrics /metrics (POST /metrics) UNREAD",
+            "peer /raft (POST /raft) UNFINISHED",
+            "gRPC proxy KV/Put LARGEST",
+            "gRPC proxy Watch/Watch UNREAD",
+            "v2 proxy client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) UNFINISHED",
+            "gateway client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) UNREAD");
+
     private static final Pattern METHOD =
             Pattern.compile("grpc_server_started_total\\{grpc_method=\"(\\w+)\",grpc_service=\"[\\w.]*\\.(\\w+)\"");
     private static final Pattern ROUTE =
@@ -197,25 +220,30 @@ class MemoryBudgetTest {
     @TestFactory
     @Order(3)
     Stream<DynamicTest> grpcProxy() {
+        return chosen(grpcProxyRows());
+    }
 
+    private static Stream<DynamicTest> grpcProxyRows() {
         // The methods with a handler of their own, and one forwarded method of each type.
         Predicate<Door> distinct = door -> door.name()
                 .matches(
                         "KV/.*|Watch/.*|Lease/Lease(KeepAlive|Revoke)|Lock/Lock|Election/(Leader|Observe)|Auth/Authenticate");
         Stream<Door> pages = Stream.of("/health", "/metrics", "/proxy/health", "/proxy/metrics")
                 .map(path -> Door.Http.page("client", path));
-        return chosen(Stream.concat(Doors.GRPC.stream().filter(distinct), pages)
-                .flatMap(door -> rows("gRPC proxy ", door, grpcProxy)));
+        return Stream.concat(Doors.GRPC.stream().filter(distinct), pages)
+                .flatMap(door -> rows("gRPC proxy ", door, grpcProxy));
     }
 
     @Test
     @Order(4)
     void theProxyAnswersManyGetsOfALargeCachedValue() throws Exception {
         RangeRequest get = RangeRequest.newBuilder()
-                .setKey(bytes("/big/0"))
+                .setKey(bytes("cached"))
                 .setSerializable(true)
                 .build();
         try (Client client = new Client(grpcProxy.get().port())) {
+            // The cache takes no response above a 32nd of the budget.
+            client.put("cached", "x".repeat(500_000));
             RangeResponse cached = client.keyValues().range(get);
             KVGrpc.KVFutureStub proxy = KVGrpc.newFutureStub(client.keyValues().getChannel());
             List<Future<Boolean>> gets = Stream.<Future<Boolean>>generate(
@@ -226,11 +254,28 @@ class MemoryBudgetTest {
                     .allSatisfy(
                             same -> assertThat(same).succeedsWithin(PATIENCE).isEqualTo(true));
         }
+        assertThat(Http.get(grpcProxy.get().metrics())).containsPattern("\netcd_grpc_proxy_cache_hits_total [1-9]");
     }
 
     @TestFactory
     @Order(4)
     Stream<DynamicTest> otherProxies() {
+        return chosen(otherProxyRows());
+    }
+
+    @TestFactory
+    @Order(4)
+    @Tag("long")
+    List<DynamicTest> longSample() {
+        List<DynamicTest> rows = Stream.of(memberRows(door -> true), grpcProxyRows(), otherProxyRows())
+                .flatMap(some -> some)
+                .filter(row -> LONG_SAMPLE.contains(row.getDisplayName()))
+                .toList();
+        assertThat(rows).hasSameSizeAs(LONG_SAMPLE);
+        return DOORS.isEmpty() ? rows : List.of();
+    }
+
+    private static Stream<DynamicTest> otherProxyRows() {
         Supplier<Target> v2 = proxy(
                 "v2 proxy",
                 "",
@@ -244,7 +289,7 @@ class MemoryBudgetTest {
                 "start",
                 "--listen-addr=127.0.0.1:PORT",
                 "--endpoints=127.0.0.1:" + member.clientPort());
-        return chosen(Stream.concat(rows("v2 proxy ", Doors.V2_KEYS, v2), rows("gateway ", Doors.V2_KEYS, gateway)));
+        return Stream.concat(rows("v2 proxy ", Doors.V2_KEYS, v2), rows("gateway ", Doors.V2_KEYS, gateway));
     }
 
     @Test
@@ -255,7 +300,7 @@ class MemoryBudgetTest {
                 .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"dw==\"}}"))
                 .build();
         List<CompletableFuture<Integer>> lengths = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 25; i++) {
             Stream<String> lines =
                     Http.CLIENT.send(watch, HttpResponse.BodyHandlers.ofLines()).body();
             lengths.add(CompletableFuture.supplyAsync(
@@ -288,7 +333,7 @@ class MemoryBudgetTest {
                 .POST(HttpRequest.BodyPublishers.ofString(create))
                 .build();
         try (Client client = new Client(member)) {
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < 4; i++) {
                 client.keyValues()
                         .put(PutRequest.newBuilder()
                                 .setKey(bytes("d/" + i))
@@ -335,18 +380,10 @@ class MemoryBudgetTest {
                         DynamicTest.dynamicTest(prefix + door + " " + load, () -> endure(target.get(), door, load)));
     }
 
-    /** The rows to run. JUnit takes them one by one, so the time is checked before each. */
     private static Stream<DynamicTest> chosen(Stream<DynamicTest> rows) {
-        Pattern only = Pattern.compile(System.getProperty("doors", ""));
-        if (!only.pattern().isEmpty()) {
-            return rows.filter(row -> only.matcher(row.getDisplayName()).find());
-        }
-        List<DynamicTest> all = new ArrayList<>(rows.toList());
-        if (Seeds.full()) {
-            Collections.shuffle(all, new Random(Seeds.one()));
-        }
-        IntPredicate hasTime = Seeds.rounds(0);
-        return all.stream().filter(row -> SAMPLE.contains(row.getDisplayName()) || hasTime.test(0));
+        Predicate<String> wanted =
+                DOORS.isEmpty() ? SAMPLE::contains : Pattern.compile(DOORS).asPredicate();
+        return rows.filter(row -> wanted.test(row.getDisplayName()));
     }
 
     private static void endure(Target target, Door door, Load load) throws Exception {

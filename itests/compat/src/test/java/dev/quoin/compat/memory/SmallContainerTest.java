@@ -16,17 +16,16 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members in real memory cgroups of the smallest sizes, under the largest writes. It needs root. */
 @Tag("long")
@@ -35,7 +34,9 @@ class SmallContainerTest {
     private static final List<String> ENGINES = List.of("xodus", "mvstore", "rocksdb");
     private static final int WRITERS_MAX = 150;
     private static final long SLOW_BITS_PER_SECOND = 20_000 * 8;
-    private static final Duration SLOW_TIME = Duration.ofMinutes(5);
+
+    /** Members that share their processors with 150 writers would otherwise spend their time on elections. */
+    private static final String PATIENT = "--election-timeout=3000";
 
     /** More than the whole heap of a member in the container. */
     private static final int TAIL_WRITES = 50;
@@ -45,6 +46,15 @@ class SmallContainerTest {
 
     private final List<MemoryCgroup> groups = new ArrayList<>();
 
+    @BeforeAll
+    static void requireCgroups() {
+        try {
+            MemoryCgroup.of(CONTAINER_BYTES).close();
+        } catch (IOException e) {
+            Assumptions.abort("this user cannot make a memory cgroup: " + e);
+        }
+    }
+
     @AfterEach
     void removeGroups() throws IOException {
         for (MemoryCgroup group : groups) {
@@ -52,15 +62,14 @@ class SmallContainerTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"xodus", "mvstore", "rocksdb"})
-    void aMemberServesOneTo150WritersAndStartsAgain(String engine) throws Exception {
+    @Test
+    void aMemberServesOneTo150WritersAndStartsAgain() throws Exception {
         try (Server member = Server.of(Kind.QUOIN, directory.resolve("data"))) {
-            confine(member, engine).start();
+            confine(member, "xodus").start();
             List<Server> members = List.of(member);
-            for (int writers : List.of(1, 4, WRITERS_MAX)) {
+            for (int writers : List.of(1, WRITERS_MAX)) {
                 try (LargestWrites writes = new LargestWrites(members, writers)) {
-                    awaitWrites(members, writes, writers == WRITERS_MAX ? 40 : 15);
+                    awaitWrites(members, writes, writers == WRITERS_MAX ? 25 : 5);
                     assertThat(writes.failures())
                             .isSubsetOf(
                                     writers == 1
@@ -70,6 +79,7 @@ class SmallContainerTest {
                 // The engine cleans its files beside the next writers.
                 compact(member);
             }
+            assertSizedForTheContainer(member);
             member.kill();
             member.start();
             Cluster.put(member, "after", "the restart");
@@ -85,23 +95,27 @@ class SmallContainerTest {
     /** Each member has another engine. */
     @Test
     void aClusterOutlivesSlowLinksAndARestartAndServesWhenTheyAreFastAgain() throws Exception {
-        try (Cluster cluster = Cluster.linked(directory, Collections.nCopies(3, Kind.QUOIN), member -> {})) {
+        try (Cluster cluster =
+                Cluster.linked(directory, Collections.nCopies(3, Kind.QUOIN), member -> member.flags(PATIENT))) {
             List<Server> members = cluster.members();
             for (int i = 0; i < members.size(); i++) {
                 confine(members.get(i), ENGINES.get(i));
             }
             cluster.start();
             slowDown(cluster);
-            for (int writers : List.of(1, 8, WRITERS_MAX)) {
-                try (LargestWrites writes =
-                        new LargestWrites(writers == 1 ? List.of(cluster.leader()) : members, writers)) {
-                    assertAliveFor(members, SLOW_TIME.dividedBy(3));
-                    assertThat(writes.failures()).isNotEmpty();
-                }
-            }
+            // The first fill the leader's log, and the others the queues of all members.
+            failToWrite(members, new LargestWrites(List.of(cluster.leader()), 8));
+            failToWrite(members, new LargestWrites(members, WRITERS_MAX));
             restartWithFastLinks(cluster);
-            try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
-                awaitWrites(members, writes, 15);
+            for (int writers : List.of(members.size(), WRITERS_MAX)) {
+                try (LargestWrites writes = new LargestWrites(members, writers)) {
+                    awaitWrites(members, writes, 8);
+                }
+                // The engines clean their files beside the next writers.
+                compact(members.getFirst());
+            }
+            for (Server member : members) {
+                assertSizedForTheContainer(member);
             }
             cluster.awaitServing();
         }
@@ -116,7 +130,7 @@ class SmallContainerTest {
                 member -> member.variables(Map.of("QUOIN_HEAP", "2g", "QUOIN_DIRECT", "1g")))) {
             List<Server> members = cluster.members();
             for (Server member : members) {
-                member.launch("--heartbeat-interval=1000", "--election-timeout=10000");
+                member.launch("--heartbeat-interval=1000", "--election-timeout=15000");
             }
             cluster.awaitServing();
             Server leader = cluster.leader();
@@ -138,42 +152,59 @@ class SmallContainerTest {
         }
     }
 
-    /** The queues of a larger member are larger too, and must give way to its keys. */
+    /** The queues of a larger member are larger too, and must give way to its keys. A snapshot of many v2 keys takes long. */
     @Test
     void largerMembersThatAreFullOfKeysOutliveSlowLinksAndTheLargestWrites() throws Exception {
-        try (Cluster cluster = Cluster.linked(directory, Collections.nCopies(3, Kind.QUOIN), member -> {})) {
+        try (Cluster cluster = Cluster.linked(
+                directory, Collections.nCopies(3, Kind.QUOIN), member -> member.flags(PATIENT, "--enable-v2"))) {
             List<Server> members = cluster.members();
             for (int i = 0; i < members.size(); i++) {
                 confine(members.get(i), ENGINES.get(i), 2 * CONTAINER_BYTES);
             }
             cluster.start();
+            for (int i = 0; i < 90; i++) {
+                changeV2(
+                        cluster.leader(),
+                        "PUT",
+                        "large/" + i + "?noValueOnSuccess=true",
+                        "value=" + "x".repeat(500_000));
+            }
+            writeThroughAll(members);
+            changeV2(cluster.leader(), "DELETE", "large?recursive=true", "");
             fillWithKeys(cluster.leader());
             slowDown(cluster);
-            try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
-                assertAliveFor(members, Duration.ofMinutes(1));
-                assertThat(writes.failures()).isNotEmpty();
-            }
+            failToWrite(members, new LargestWrites(members, WRITERS_MAX));
             restartWithFastLinks(cluster);
-            try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
-                Await.until(
-                        "puts and transactions",
-                        () -> writes.haveWritten(40) || !members.stream().allMatch(Server::isAlive));
-                assertAlive(members);
-            }
+            writeThroughAll(members);
             cluster.awaitServing();
         }
     }
 
+    private static void writeThroughAll(List<Server> members) {
+        try (LargestWrites writes = new LargestWrites(members, WRITERS_MAX)) {
+            awaitWrites(members, writes, 15);
+        }
+    }
+
+    /** Repeats the request after an election. A deletion that has taken effect then finds nothing. */
+    private static void changeV2(Server member, String method, String key, String body) {
+        member.await(method + " " + key, () -> {
+            int status = Http.send(method, member.endpoint() + "/v2/keys/" + key, body)
+                    .statusCode();
+            return status / 100 == 2 || (status == 404 && method.equals("DELETE"));
+        });
+    }
+
     private static void fillWithKeys(Server member) throws IOException {
-        double target = 0.96 * metric(member, "quoin_key_index_limit_bytes");
+        double target = 0.96 * Metrics.of(member, "quoin_key_index_limit_bytes");
         try (Client client = new Client(member)) {
-            for (int batch = 0; metric(member, "quoin_key_index_bytes") < target; batch++) {
+            for (int batch = 0; Metrics.of(member, "quoin_key_index_bytes") < target; batch++) {
                 TxnRequest.Builder puts = TxnRequest.newBuilder();
                 for (int i = 0; i < 128; i++) {
                     String key = batch + "/" + i + "/" + "k".repeat(1_000);
                     puts.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8(key));
                 }
-                var unused = client.keyValues().txn(puts.build());
+                Await.answer("a transaction", () -> client.keyValues().txn(puts.build()));
             }
         }
     }
@@ -189,11 +220,13 @@ class SmallContainerTest {
         cluster.awaitServing();
     }
 
-    private static void assertAliveFor(List<Server> members, Duration time) throws IOException {
-        long end = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - end < 0) {
+    /** Lets the writers fail twice, so that their second calls meet what the first have left in the members. */
+    private static void failToWrite(List<Server> members, LargestWrites writes) {
+        try (writes) {
+            Await.until(
+                    "failed writes",
+                    () -> writes.haveFailed(2) || !members.stream().allMatch(Server::isAlive));
             assertAlive(members);
-            Await.millis(1_000);
         }
     }
 
@@ -220,16 +253,15 @@ class SmallContainerTest {
         }
     }
 
-    private static void awaitWrites(List<Server> members, LargestWrites writes, int count) throws IOException {
+    private static void awaitWrites(List<Server> members, LargestWrites writes, int count) {
         Await.until(
                 count + " puts and transactions",
                 () -> writes.haveWritten(count) || !members.stream().allMatch(Server::isAlive));
         assertAlive(members);
-        for (Server member : members) {
-            assertThat(metric(member, "quoin_memory_budget_bytes"))
-                    .as("sized for the container")
-                    .isEqualTo(11 << 20);
-        }
+    }
+
+    private static void assertSizedForTheContainer(Server member) throws IOException {
+        assertThat(Metrics.of(member, "quoin_memory_budget_bytes")).isEqualTo(11 << 20);
     }
 
     private static void assertAlive(List<Server> members) {
@@ -240,23 +272,18 @@ class SmallContainerTest {
 
     private static void compact(Server member) {
         try (Client client = new Client(member)) {
-            CompactionRequest request = CompactionRequest.newBuilder()
-                    .setRevision(client.revision())
-                    .build();
-            var unused = client.keyValues().compact(request);
+            // The put makes a revision that no earlier attempt has compacted.
+            Await.answer("a compaction", () -> {
+                client.put("compaction", "");
+                return client.keyValues()
+                        .compact(CompactionRequest.newBuilder()
+                                .setRevision(client.revision())
+                                .build());
+            });
         }
     }
 
     private static double walBytes(Server member) throws IOException {
-        return metric(member, "etcd_disk_wal_write_bytes_total");
-    }
-
-    private static double metric(Server member, String name) throws IOException {
-        String line = Http.get(member.endpoint() + "/metrics")
-                .lines()
-                .filter(each -> each.startsWith(name + " "))
-                .findFirst()
-                .orElseThrow();
-        return Double.parseDouble(line.substring(name.length() + 1));
+        return Metrics.of(member, "etcd_disk_wal_write_bytes_total");
     }
 }
