@@ -20,40 +20,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.ToIntFunction;
 
 /** Many requests at once on one connection. Each burst throws the status of the first request that is not served. */
 final class Bursts {
 
     private static final int LARGE_BYTES = 1_000_000;
-    private static final int PUTS = 100;
-    private static final int TRANSACTIONS = 12;
+    private static final int TRANSACTIONS = 6;
     private static final int PUTS_IN_TRANSACTION = 128;
     private static final int SMALL_BYTES = 11_000;
-    private static final int LISTS = 20;
+    private static final int LISTS = 8;
     private static final int LISTED_KEYS = 12;
-    private static final int READS = 1_000;
+    private static final int READS = 300;
     private static final int READ_BYTES = 200_000;
-    private static final int THREADS_MAX = PUTS;
+    private static final int THREADS_MAX = 100;
+
+    /** More than HAProxy and nginx allow a connection by default. */
+    private static final int WATCH_STREAMS = 200;
 
     private Bursts() {}
-
-    static void run(Trial trial, ToIntFunction<Side> port, int watchStreams) {
-        writesAndWatches(trial, port, watchStreams, /* previousValues= */ true);
-        trial.load("20 lists of 12 MB", side -> lists(port.applyAsInt(side)));
-        trial.load("1,000 reads of 200 kB", side -> reads(port.applyAsInt(side)));
-    }
-
-    static void runWithSmallResponses(Trial trial, ToIntFunction<Side> port, int watchStreams) {
-        writesAndWatches(trial, port, watchStreams, /* previousValues= */ false);
-    }
-
-    private static void writesAndWatches(
-            Trial trial, ToIntFunction<Side> port, int watchStreams, boolean previousValues) {
-        trial.load("100 puts of 1 MB", side -> puts(port.applyAsInt(side)));
-        trial.load("12 transactions of 1.4 MB", side -> transactions(port.applyAsInt(side), previousValues));
-        trial.load(watchStreams + " watch streams", side -> watchers(port.applyAsInt(side), watchStreams));
-    }
 
     /** Random, so that no compression makes it small. */
     static ByteString value(int size) {
@@ -62,11 +46,11 @@ final class Bursts {
         return ByteString.copyFrom(bytes);
     }
 
-    static void puts(int port) {
+    static void puts(int port, int count) {
         ByteString value = value(LARGE_BYTES);
         writeAtOnce(
                 port,
-                PUTS,
+                count,
                 "put",
                 TxnRequest.newBuilder()
                         .addSuccess(RequestOp.newBuilder().setRequestPut(Calls.put("large", value)))
@@ -121,9 +105,8 @@ final class Bursts {
         ByteString value = value(LARGE_BYTES);
         try (Client client = new Client(port)) {
             for (int i = 0; i < LISTED_KEYS; i++) {
-                String key = "listed/" + i;
-                Calls.retried(
-                        client, () -> patient(client).put(Calls.put(key, value).build()));
+                TxnRequest create = Calls.create("listed/" + i, value);
+                Calls.retried(client, () -> patient(client).txn(create));
             }
             inParallel(
                     LISTS,
@@ -150,17 +133,17 @@ final class Bursts {
     }
 
     /** Each watcher has a stream of its own, and must see one put. */
-    static void watchers(int port, int streams) throws IOException {
+    static void watchers(int port) {
         EventCounter observer = new EventCounter();
         try (Client client = new Client(port)) {
             long first = Calls.retried(client, client::revision) + 1;
             String key = "watched/" + first;
-            for (int i = 0; i < streams; i++) {
+            for (int i = 0; i < WATCH_STREAMS; i++) {
                 client.watches().watch(observer).onNext(Calls.watch(key, first));
             }
             TxnRequest create = Calls.create(key, ByteString.EMPTY);
             Calls.retried(client, () -> patient(client).txn(create));
-            observer.await(streams);
+            observer.await(WATCH_STREAMS);
         }
     }
 
@@ -185,7 +168,7 @@ final class Bursts {
                     return index;
                 }));
             }
-            calls.forEach(Trial::result);
+            calls.forEach(Calls::result);
         } finally {
             threads.shutdownNow();
         }

@@ -12,6 +12,8 @@ import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -61,7 +63,7 @@ final class Calls {
     }
 
     /** etcd reports a proposal that was dropped during an election as UNKNOWN. */
-    static boolean isOutage(Status status) {
+    private static boolean isOutage(Status status) {
         if (String.valueOf(status.getDescription()).contains("timed out reading the request")) {
             // These clients never stall, so repeating the call would hide a fault.
             return false;
@@ -84,6 +86,20 @@ final class Calls {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
                 client.reconnect();
             }
+        }
+    }
+
+    /** Waits for a task, and throws the status of a failed call as it is. */
+    static <T> T result(Future<T> task) {
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StatusRuntimeException failedCall) {
+                throw failedCall;
+            }
+            throw new AssertionError(e.getCause());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
         }
     }
 

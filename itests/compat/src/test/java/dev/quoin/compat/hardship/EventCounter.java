@@ -4,7 +4,6 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -15,10 +14,13 @@ final class EventCounter implements StreamObserver<WatchResponse> {
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
 
     /** Waits for exactly this many events. Otherwise throws the status of the first stream that ended. */
-    void await(int expected) throws IOException {
-        Trial.poll(Await.LIMIT, () -> failure.isDone() || events.get() >= expected);
+    void await(int expected) {
+        Await.until(
+                Await.LIMIT,
+                () -> expected + " events, not only " + events,
+                () -> failure.isDone() || events.get() >= expected);
         if (events.get() != expected) {
-            throw failure.getNow(Status.DEADLINE_EXCEEDED)
+            throw failure.getNow(Status.DATA_LOSS)
                     .augmentDescription(events + " of " + expected + " events")
                     .asRuntimeException();
         }

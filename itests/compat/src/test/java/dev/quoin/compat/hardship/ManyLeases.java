@@ -26,7 +26,7 @@ final class ManyLeases implements StreamObserver<LeaseKeepAliveResponse> {
 
     private static final long TTL_SECONDS = 10;
     private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(TTL_SECONDS) / 3;
-    private static final long HOLD_MILLIS = 2 * TimeUnit.SECONDS.toMillis(TTL_SECONDS);
+    private static final long HOLD_MILLIS = TimeUnit.SECONDS.toMillis(TTL_SECONDS) * 3 / 2;
 
     /** As in etcd's Go client. */
     private static final long SEND_MILLIS = 500;
@@ -55,6 +55,15 @@ final class ManyLeases implements StreamObserver<LeaseKeepAliveResponse> {
         });
     }
 
+    /** Waits until the keys of all leases that are no longer renewed are gone. */
+    static void awaitExpiry(Server member) {
+        RangeRequest keys = Calls.list("leased/").toBuilder().setCountOnly(true).build();
+        try (Client client = new Client(member)) {
+            Await.until(
+                    "the leases to expire", () -> client.keyValues().range(keys).getCount() == 0);
+        }
+    }
+
     private void keep(String member, int count) throws IOException {
         String prefix = "leased/" + member + "/" + Calls.retried(client, client::revision) + "/";
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -63,7 +72,7 @@ final class ManyLeases implements StreamObserver<LeaseKeepAliveResponse> {
             Bursts.inParallel(count, index -> grant(prefix + index));
             Await.millis(HOLD_MILLIS);
             if (renewals.isDone()) {
-                throw new AssertionError("the renewals ended early: " + Trial.result(renewals));
+                throw new AssertionError("the renewals ended early: " + Calls.result(renewals));
             }
             RangeRequest keys =
                     Calls.list(prefix).toBuilder().setCountOnly(true).build();

@@ -2,6 +2,7 @@ package dev.quoin.compat.hardship;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -18,7 +19,7 @@ final class Rewriting {
     private static final int KEYS_IN_TRANSACTION = 100;
     private static final int TRANSACTIONS_PER_COMPACTION = 4;
 
-    /** etcd holds these below 90 %. A side that counts more bytes for them gets no less data. */
+    /** etcd holds these below 90 %. Quoin must hold as many, however it counts their bytes. */
     private static final int KEYS_MIN = 13_500;
 
     private final ByteString value = Bursts.value(VALUE_BYTES);
@@ -29,8 +30,8 @@ final class Rewriting {
         this.clients = clients;
     }
 
-    static void run(Side side) {
-        List<Client> clients = side.members().stream().map(Client::new).toList();
+    static void run(List<Server> members) {
+        List<Client> clients = members.stream().map(Client::new).toList();
         try {
             Rewriting rewriting = new Rewriting(clients);
             rewriting.rewrite(rewriting.fill());

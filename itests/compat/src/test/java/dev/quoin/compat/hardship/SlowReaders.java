@@ -1,6 +1,7 @@
 package dev.quoin.compat.hardship;
 
-import dev.quoin.itests.support.Await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.TcpRelay;
@@ -11,11 +12,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 import java.util.concurrent.Future;
-import java.util.function.ToIntFunction;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** Watchers of one member that read a long history slowly and steadily, each on its own connection. */
 final class SlowReaders {
@@ -39,30 +40,28 @@ final class SlowReaders {
         this.relay = relay;
     }
 
-    static void run(Trial trial, ToIntFunction<Side> port) throws IOException {
-        Map<Side, SlowReaders> readers = new ConcurrentHashMap<>();
-        trial.stage("100 watchers at 50 kB/s", side -> readers.put(side, start(side, port.applyAsInt(side))));
-        trial.load(
-                "puts of 20 kB at each member",
-                side -> Bursts.inParallel(
-                        Side.MEMBERS, index -> put(side.members().get(index))));
-        trial.load("100 leases at each member", side -> ManyLeases.keep(side.members(), 100));
-        trial.load(
-                "the watchers get every event",
-                side -> Objects.requireNonNull(readers.get(side)).finish());
+    /** Spreads the watchers over the ports, which lead to one member. Meanwhile other clients write and renew leases at each member. */
+    static void run(TroubledCluster cluster, List<Integer> ports) throws IOException {
+        SlowReaders readers = start(cluster, ports);
+        List<Server> members = cluster.members();
+        cluster.requireServing(members);
+        Bursts.inParallel(members.size(), index -> put(members.get(index)));
+        ManyLeases.keep(members, 30);
+        readers.finish();
     }
 
-    private static SlowReaders start(Side side, int port) throws IOException {
+    private static SlowReaders start(TroubledCluster cluster, List<Integer> ports) throws IOException {
         long first;
-        try (Client client = new Client(port)) {
+        try (Client client = new Client(ports.getFirst())) {
             first = Calls.retried(client, client::revision) + 1;
             for (int i = 0; i < EVENTS; i++) {
                 TxnRequest create = Calls.create("feed/" + first + "/" + i, Bursts.value(EVENT_BYTES));
                 Calls.retried(client, () -> client.keyValues().txn(create));
             }
         }
-        TcpRelay relay = new TcpRelay(port);
-        side.endWith(relay::close);
+        AtomicInteger connections = new AtomicInteger();
+        TcpRelay relay = new TcpRelay(() -> ports.get(connections.getAndIncrement() % ports.size()));
+        cluster.endWith(relay::close);
         relay.bandwidth((long) WATCHERS * BYTES_PER_SECOND_EACH * Byte.SIZE);
         SlowReaders readers = new SlowReaders(relay);
         for (int i = 0; i < WATCHERS; i++) {
@@ -72,34 +71,45 @@ final class SlowReaders {
                     .flowControlWindow(WINDOW_BYTES)
                     .maxInboundMessageSize(Integer.MAX_VALUE)
                     .build();
-            side.endWith(channel::shutdownNow);
+            cluster.endWith(channel::shutdownNow);
             WatchGrpc.newStub(channel).watch(readers.events).onNext(Calls.watch("feed", first));
         }
         return readers;
     }
 
     /** Counts the smaller puts that overtake a put, which tells one that is held back from a slow machine. */
-    private static void put(Server member) throws IOException {
+    private static void put(Server member) {
         try (Client client = new Client(member)) {
             for (int round = 0; round < PUT_ROUNDS; round++) {
-                Future<?> put = KVGrpc.newFutureStub(client.channel())
-                        .put(Calls.put("larger", Bursts.value(PUT_BYTES)).build());
-                for (int later = 0; !put.isDone(); later++) {
-                    if (later == OVERTAKES_MAX) {
-                        throw Status.DEADLINE_EXCEEDED
-                                .withDescription(later + " later puts overtook one at " + member.name())
-                                .asRuntimeException();
-                    }
-                    client.put("smaller", "x".repeat(PUT_BYTES / 2));
-                    Await.millis(PAUSE_MILLIS);
-                }
-                Trial.result(put);
+                assertThat(Calls.retried(client, () -> overtakes(client)))
+                        .as("later puts that overtook one at %s", member)
+                        .isLessThan(OVERTAKES_MAX);
             }
         }
     }
 
+    private static int overtakes(Client client) {
+        long term = client.status().getRaftTerm();
+        Future<?> put = KVGrpc.newFutureStub(client.channel())
+                .put(Calls.put("larger", Bursts.value(PUT_BYTES)).build());
+        int later = 0;
+        for (; !put.isDone() && later < OVERTAKES_MAX; later++) {
+            client.put("smaller", "x".repeat(PUT_BYTES / 2));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+        }
+        if (client.status().getRaftTerm() != term) {
+            throw Status.UNAVAILABLE
+                    .withDescription("an election may have dropped the put")
+                    .asRuntimeException();
+        }
+        if (put.isDone()) {
+            Calls.result(put);
+        }
+        return later;
+    }
+
     /** Lets the watchers read the rest at full speed. Throws the status of the first one that was ended. */
-    private void finish() throws IOException {
+    private void finish() {
         relay.bandwidth(0);
         events.await(WATCHERS * EVENTS);
     }

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,11 +132,11 @@ class SmallDiskTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"xodus", "mvstore", "rocksdb"})
-    void aMemberStartsOnADiskThatAnotherFileHasFilledAndIsBroughtBack(String engine) throws Exception {
+    /** With one engine, because a start after a clean stop asks less of the engine than one after a crash. */
+    @Test
+    void aMemberStartsOnADiskThatAnotherFileHasFilledAndIsBroughtBack() throws Exception {
         try (Volume volume = Volume.mount(directory.resolve("data"));
-                Server member = putOn(volume, engine, Server.of(Kind.QUOIN, directory.resolve("data")))) {
+                Server member = putOn(volume, "xodus", Server.of(Kind.QUOIN, directory.resolve("data")))) {
             member.variable("QUOIN_HEAP", "256m").start();
             try (Client client = new Client(member)) {
                 while (puts < 200) {

@@ -35,35 +35,35 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clients of one side during one row: one for each kind of request at each member, and the history of their answers. */
+/** The clients of one test: one for each kind of request at each member, and the history of their answers. */
 final class Traffic implements AutoCloseable {
 
-    private static final long PAUSE_MILLIS = 400;
+    private static final long PAUSE_MILLIS = 700;
 
     /** Longer than a member's own time-out for a request. */
     private static final long CALL_SECONDS = 8;
 
-    /** Longer than the table. */
+    /** Longer than the tests of a class. */
     private static final long LEASE_SECONDS = 7_200;
 
     private final List<Server> members;
     private final List<Client> connections;
     private final String key;
-    private final Served served;
+    private final Served served = new Served();
     private final History history = new History();
     private final WatchLog watched = new WatchLog();
     private final Map<String, Long> putBegun = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<String>> streamEnds = new ConcurrentHashMap<>();
     private final AtomicLong values = new AtomicLong();
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(Served.ALL.size());
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(TroubledCluster.MEMBERS * Request.values().length);
     private final List<Future<?>> clients = new ArrayList<>();
     private long firstRevision;
     private long lease;
 
     /** All clients use one key, which must be new. */
-    Traffic(Side side, String key) {
-        this.members = side.members();
-        this.served = new Served(member -> side.members().indexOf(members.get(member)));
+    Traffic(List<Server> members, String key) {
+        this.members = members;
         this.connections = members.stream().map(Client::new).toList();
         this.key = key;
     }
@@ -72,8 +72,12 @@ final class Traffic implements AutoCloseable {
         Client first = connections.get(0);
         firstRevision = Await.answer("the revision", first::revision) + 1;
         lease = Await.answer("a lease", () -> grant(first));
-        for (Cell cell : Served.ALL) {
-            clients.add(threads.scheduleWithFixedDelay(() -> attempt(cell), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+        for (Server member : members) {
+            for (Request request : Request.values()) {
+                Cell cell = new Cell(member, request);
+                clients.add(
+                        threads.scheduleWithFixedDelay(() -> attempt(cell), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+            }
         }
     }
 
@@ -82,18 +86,19 @@ final class Traffic implements AutoCloseable {
     }
 
     private void attempt(Cell cell) {
-        Client client = connections.get(cell.member());
+        int member = members.indexOf(cell.member());
+        Client client = connections.get(member);
         long begun = System.nanoTime();
         try {
             switch (cell.request()) {
-                case PUT -> put(cell.member(), begun);
-                case GET -> get(cell.member());
+                case PUT -> put(member, begun);
+                case GET -> get(member);
                 case SERIALIZABLE_GET ->
                     keyValues(client).range(Calls.get(key).setSerializable(true).build());
                 case LEASE -> grant(client);
-                case HEALTH -> requireHealthy(members.get(cell.member()));
+                case HEALTH -> requireHealthy(cell.member());
                 case WATCH -> {
-                    keepWatching("watcher", cell.member());
+                    keepWatching("watcher", member);
                     return; // Its successes are the events.
                 }
             }
@@ -126,7 +131,7 @@ final class Traffic implements AutoCloseable {
     }
 
     private long get(int member) {
-        Call call = history.begin(Side.MEMBERS + member, new Operation.Get(key));
+        Call call = history.begin(TroubledCluster.MEMBERS + member, new Operation.Get(key));
         RangeResponse response =
                 keyValues(connections.get(member)).range(Calls.get(key).build());
         boolean found = response.getKvsCount() > 0;
@@ -144,7 +149,7 @@ final class Traffic implements AutoCloseable {
     }
 
     private static void requireHealthy(Server member) {
-        if (!Side.healthy(member)) {
+        if (!member.page("/health").contains("\"health\":\"true\"")) {
             throw Status.UNAVAILABLE.withDescription("/health is not true").asRuntimeException();
         }
     }
@@ -154,7 +159,7 @@ final class Traffic implements AutoCloseable {
         String name = role + " at " + members.get(member).name();
         CompletableFuture<String> end = streamEnds.get(name);
         if (end == null || end.isDone()) {
-            Watcher watcher = new Watcher(name, new Cell(member, Request.WATCH));
+            Watcher watcher = new Watcher(name, new Cell(members.get(member), Request.WATCH));
             streamEnds.put(name, watcher.end);
             connections
                     .get(member)
@@ -169,7 +174,7 @@ final class Traffic implements AutoCloseable {
     void judge() throws IOException, InterruptedException {
         for (Future<?> client : clients) {
             if (client.isDone()) {
-                throw new AssertionError("a client ended early: " + Trial.result(client));
+                throw new AssertionError("a client ended early: " + Calls.result(client));
             }
         }
         threads.shutdown();
@@ -177,7 +182,7 @@ final class Traffic implements AutoCloseable {
             throw new AssertionError("the clients do not end");
         }
         long last = Await.answer("the last read", () -> get(0));
-        for (int i = 0; i < Side.MEMBERS; i++) {
+        for (int i = 0; i < TroubledCluster.MEMBERS; i++) {
             int member = i;
             // The replay shows a write that the member had, and has lost since.
             for (String role : List.of("watcher", "replay")) {

@@ -7,13 +7,16 @@ import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Map;
 
-/** What can be done to one member. Each trouble fails if it cannot take effect, and lasts until {@link Side#endTroubles}. */
+/** What can be done to one member. Each trouble fails if it cannot take effect, and lasts until {@link TroubledCluster#endTroubles}. */
 final class Troubles {
 
     private static final String SYNCS = "fsync,fdatasync";
@@ -24,29 +27,23 @@ final class Troubles {
 
     private static final int GROWTH_PUTS = 4;
 
-    private Troubles() {}
+    private final TroubledCluster cluster;
 
-    @FunctionalInterface
-    interface Trouble {
-        void begin(Side side, Server member) throws IOException;
+    Troubles(TroubledCluster cluster) {
+        this.cluster = cluster;
     }
 
-    static void slowSyncs(Side side, Server member) throws IOException {
-        inject(side, member, SYNCS, "delay_exit=1000000");
-    }
-
-    /** Kills the present leader, which becomes the first member of the table's line; without one, the last leader. */
-    static void killLeader(Side side) {
-        side.assignRolesIfLed();
-        side.members().get(0).kill();
+    /** Each sync takes a second. */
+    void slowSyncs(Server member) throws IOException {
+        inject(member, SYNCS, "delay_exit=1000000");
     }
 
     /** As when the kernel makes a file system read-only under a running member. */
-    static void failingWrites(Side side, Server member) throws IOException {
-        inject(side, member, CHANGES, "error=EROFS");
+    void failingWrites(Server member) throws IOException {
+        inject(member, CHANGES, "error=EROFS");
     }
 
-    private static void inject(Side side, Server member, String calls, String effect) throws IOException {
+    private void inject(Server member, String calls, String effect) throws IOException {
         Program tracer = Program.start(
                 new ProcessBuilder(
                         "strace",
@@ -56,83 +53,81 @@ final class Troubles {
                         "--inject=" + calls + ":" + effect,
                         "--attach=" + member.pid()),
                 Path.of(member.data() + ".strace"));
-        side.endWith(tracer::stop);
+        cluster.endWith(tracer::stop);
         tracer.awaitLine(" attached");
     }
 
-    static Trouble freeSpace(int mebibytes) {
-        return (side, member) -> repairedLater(side, member).leaveFree(mebibytes);
+    /** The member's disk, which is repaired when the troubles end. */
+    Volume disk(Server member) {
+        Volume volume = cluster.volume(member);
+        cluster.endWith(volume::repair);
+        return volume;
     }
 
-    static void fullDisk(Side side, Server member) throws IOException {
-        repairedLater(side, member).fill();
-    }
-
-    /** Writes more than the free pages of etcd's file hold, so that a full disk stops etcd at a known point. */
-    static void growStore(Side side) {
-        try (Client client = new Client(side.members().get(1))) {
+    /** Writes more than the free pages of a store's files hold, so that a member notices its full disk. */
+    static void growStore(Server through) {
+        try (Client client = new Client(through)) {
             for (int i = 0; i < GROWTH_PUTS; i++) {
                 client.put("growth/" + i, "x".repeat(1 << 20));
             }
         } catch (StatusRuntimeException expected) {
-            // The leader's disk is full. The stage shows what is still served.
+            // The leader's disk is full. The test checks what is still served.
         }
     }
 
-    static void readOnlyMount(Side side, Server member) throws IOException {
-        member.kill();
-        repairedLater(side, member).makeReadOnly();
-    }
-
-    static void unreadableStore(Side side, Server member) throws IOException {
-        repairedLater(side, member).makeStoreUnreadable();
-    }
-
-    private static Volume repairedLater(Side side, Server member) {
-        Volume volume = side.volume(member);
-        side.endWith(volume::repair);
-        return volume;
-    }
-
-    static void pause(Side side, Server member) throws IOException {
+    void pause(Server member) throws IOException {
         member.pause();
-        side.endWith(member::resume);
+        cluster.endWith(member::resume);
     }
 
     /** Holds the bytes that a member sends to its peers, or those that it receives. */
-    static Trouble oneWayPartition(boolean outbound) {
-        return (side, member) -> {
-            Links links = side.cluster().links();
-            for (Server peer : side.members()) {
-                if (!peer.equals(member)) {
-                    links.set((outbound ? member : peer).name(), (outbound ? peer : member).name(), Links.Fate.HELD);
-                }
-            }
-            side.endWith(links::heal);
-        };
+    void oneWayPartition(Server member, boolean outbound) {
+        Links links = cluster.links();
+        for (Server peer : cluster.peersOf(member)) {
+            links.set((outbound ? member : peer).name(), (outbound ? peer : member).name(), Links.Fate.HELD);
+        }
+        cluster.endWith(links::heal);
     }
 
     /** Sets the round-trip time between a member and its peers. */
-    static Trouble distance(int millis) {
-        return (side, member) -> {
-            Links links = side.cluster().links();
-            side.peersOf(member)
-                    .forEach(peer -> links.roundTrip(member.name(), peer.name(), Duration.ofMillis(millis)));
-            side.endWith(links::heal);
-        };
+    void distance(Server member, int millis) {
+        Links links = cluster.links();
+        cluster.peersOf(member).forEach(peer -> links.roundTrip(member.name(), peer.name(), Duration.ofMillis(millis)));
+        cluster.endWith(links::heal);
     }
 
-    /** Go reads the clock without libc, so etcd's does not jump: Quoin is held to what an undisturbed etcd serves. */
-    static Trouble clockJump(int days) {
-        return (side, member) -> {
-            if (member.kind() == Server.Kind.QUOIN) {
-                Side.setClock(member, "%+dd".formatted(days));
-                side.endWith(() -> Side.setClock(member, "+0"));
-                member.await(
-                        "the clock to jump",
-                        () -> date(member).equals(LocalDate.now(ZoneOffset.UTC).plusDays(days)));
-            }
-        };
+    void restartWithFakedClock(Server member) throws IOException {
+        setClock(member, "+0");
+        member.variables(Map.of(
+                "LD_PRELOAD",
+                        Program.output("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD")
+                                .strip(),
+                "FAKETIME_TIMESTAMP_FILE", clockFile(member).toString(),
+                "FAKETIME_CACHE_DURATION", "1",
+                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
+        cluster.restart(member);
+    }
+
+    /** Go reads the clock without libc, so etcd's does not jump. */
+    void clockJump(Server member, int days) throws IOException {
+        if (member.kind() == Server.Kind.QUOIN) {
+            setClock(member, "%+dd".formatted(days));
+            cluster.endWith(() -> setClock(member, "+0"));
+            member.await(
+                    "the clock to jump",
+                    () -> date(member).equals(LocalDate.now(ZoneOffset.UTC).plusDays(days)));
+        }
+    }
+
+    /** Sets the offset of a member's wall clock, in libfaketime's syntax. */
+    private static void setClock(Server member, String offset) throws IOException {
+        Path next = Files.writeString(Path.of(clockFile(member) + ".next"), offset + "\n");
+        Files.move(next, clockFile(member), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static Path clockFile(Server member) {
+        return Path.of(member.data() + ".clock");
     }
 
     private static LocalDate date(Server member) throws IOException {

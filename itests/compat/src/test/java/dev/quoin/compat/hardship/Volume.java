@@ -88,10 +88,6 @@ final class Volume implements Closeable {
         return Path.of("/proc/" + holder.pid() + "/root" + directory.toAbsolutePath());
     }
 
-    void wipe() throws IOException {
-        run("find . -mindepth 1 -delete");
-    }
-
     private void run(String script) throws IOException {
         Program.output(new ProcessBuilder(inside("sh", "-c", "cd \"$0\" || exit; " + script, directory.toString())));
     }
