@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The rows of the hardship table that a simulation can run. Each expects what etcd does in {@code HardshipTest} of
+ * The hardships that a simulation can run. Each expects what etcd does in the package {@code hardship} of
  * {@code itests/compat}, where it also needs no more than the restart of ended members to recover.
  */
 @Tag("ci")
