@@ -143,7 +143,14 @@
                 <QUOIN_IMAGE>${project.build.directory}/quoin-image.tar</QUOIN_IMAGE>
                 <COUNTER_IMAGE>${project.build.directory}/counter-image.tar</COUNTER_IMAGE>
                 <MAVEN_REPOSITORY>${settings.localRepository}</MAVEN_REPOSITORY>
+                <SELECTED_TESTS>${test}</SELECTED_TESTS>
               </environmentVariables>
+              <!-- Only for methods with @Execution(CONCURRENT), which mostly wait for their own clusters. -->
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>5</junit.jupiter.execution.parallel.config.fixed.parallelism>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

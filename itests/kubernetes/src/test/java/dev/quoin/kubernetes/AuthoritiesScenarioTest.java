@@ -15,26 +15,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The example for cert-manager, whose part openssl plays. The cluster then gets separate CA bundles, a backup and a restore. */
+/** The example for cert-manager, whose part openssl plays. The cluster then gets separate CA bundles, backups and a restore. */
 @Tag("long")
-final class AuthoritiesScenarioTest {
-    @RegisterExtension
-    static final Kubernetes KUBERNETES = new Kubernetes();
-
+final class AuthoritiesScenarioTest extends OperatorFixture {
     private static final ManagedCluster CLUSTER = KUBERNETES.cluster("etcd", "secure");
 
     @Test
     void aClientStaysOffThePeerPortAndAMemberHasOnlyItsOwnKeys() throws IOException {
         Files.createDirectory(Node.file("authorities"));
-        KUBERNETES.createNamespace("etcd");
-        KUBERNETES.apply("etcd", """
-                apiVersion: v1
-                kind: PersistentVolumeClaim
-                metadata: {name: backups}
-                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}""");
-        KUBERNETES.installChart("etcd", "--set=backupVolume.existingClaim=backups");
         applyExample();
         assertSeparated();
 
@@ -43,13 +32,15 @@ final class AuthoritiesScenarioTest {
         CLUSTER.awaitReady();
         shell(
                 "kubectl patch -n etcd secret secure-peer secure-server secure-operator -p '{\"data\":{\"ca.crt\":null}}'");
-        run("EtcdBackup", """
-                etcdEndpoints: ['https://secure-client.etcd.svc:2379']
-                clientTLSSecret: secure-operator
-                clientCASecret: secure-ca
-                backupPolicy: {continuous: true}
-                storageType: Volume""");
-        run("EtcdRestore", "etcdCluster: {name: secure}\ntime: latest\nbackupStorageType: Volume");
+        String backup = "etcdEndpoints: ['https://secure-client.etcd.svc:2379'], clientTLSSecret: secure-operator,"
+                + " clientCASecret: secure-ca, storageType: Volume";
+        run("EtcdBackup", "single", backup, "volume: {path: single}");
+        run("EtcdBackup", "secure", backup, "volume: {path: secure}, backupPolicy: {continuous: true}");
+        run(
+                "EtcdRestore",
+                "secure",
+                "etcdCluster: {name: secure}, time: latest",
+                "backupStorageType: Volume, volume: {path: secure}");
         CLUSTER.awaitSteady(1);
         assertSeparated();
         assertAlertsHaveTheirMetrics();
@@ -83,12 +74,9 @@ final class AuthoritiesScenarioTest {
         HelmScenarioTest.assertMonitoredMetricsExist(CLUSTER.pods().get(0));
     }
 
-    private static void run(String kind, String spec) {
-        KUBERNETES.apply(
-                "etcd",
-                "apiVersion: etcd.database.coreos.com/v1beta2\nkind: " + kind
-                        + "\nmetadata: {name: secure}\nspec:\n  volume: {path: secure}\n" + spec.indent(2));
-        KUBERNETES.kubectl("wait", "-n", "etcd", "--for=condition=Ready", "--timeout=6m", kind + "/secure");
+    private static void run(String kind, String name, String... spec) {
+        create(kind, name, spec);
+        kubectl("wait", "--for=condition=Ready", "--timeout=6m", kind + "/" + name);
     }
 
     /** With one small member, so that a second one fits the node during a rollout. */

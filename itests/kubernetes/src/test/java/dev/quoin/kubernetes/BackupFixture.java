@@ -1,6 +1,5 @@
 package dev.quoin.kubernetes;
 
-import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,20 +10,13 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The operator as the chart installs it, with a volume for backups, and MinIO. */
-abstract class BackupFixture {
-    @RegisterExtension
-    static final Kubernetes KUBERNETES = new Kubernetes();
-
-    static final String NAMESPACE = "backups";
+/** Adds an empty MinIO, whose credentials are in the Secret aws. */
+abstract class BackupFixture extends OperatorFixture {
     private static final long BUMP_MIN = 1_000_000_000;
-    static final String CLAIM = "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
     private static final RangeRequest ALL = RangeRequest.newBuilder()
             .setKey(Keys.of("k"))
             .setRangeEnd(Keys.of("l"))
@@ -33,15 +25,11 @@ abstract class BackupFixture {
     static Minio s3;
 
     @BeforeAll
-    static void install() throws IOException {
+    static void startMinio() throws IOException {
         s3 = new Minio(Files.createTempDirectory(Node.file(""), "minio"));
         s3.createBucket();
-        KUBERNETES.createNamespace(NAMESPACE);
-        KUBERNETES.apply(
-                NAMESPACE, "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: files}\nspec: " + CLAIM);
-        KUBERNETES.installChart(NAMESPACE, "--set=backupVolume.existingClaim=files");
-        KUBERNETES.awaitOperator(NAMESPACE);
         String profile = "[default]\naws_access_key_id=" + Minio.USER + "\naws_secret_access_key=" + Minio.PASSWORD;
+        kubectl("delete", "secret", "aws", "--ignore-not-found");
         kubectl("create", "secret", "generic", "aws", "--from-literal=credentials=" + profile);
     }
 
@@ -94,33 +82,7 @@ abstract class BackupFixture {
                 .toList();
     }
 
-    static void create(String kind, String name, String... spec) {
-        KUBERNETES.apply(NAMESPACE, """
-                apiVersion: etcd.database.coreos.com/v1beta2
-                kind: %s
-                metadata: {name: %s}
-                spec: {%s}
-                """.formatted(kind, name, String.join(", ", spec)));
-    }
-
     static String quoted(List<String> words) {
         return "['" + String.join("', '", words) + "']";
-    }
-
-    static void awaitPhase(String resource, String phase) {
-        eventually(resource + " to be " + phase)
-                .failFast(() -> assertThat(kubectl("get", resource, "-o", "jsonpath={.status}"))
-                        .doesNotContain("\"phase\":\"Failed\""))
-                .until(() -> status(resource, "phase").equals(phase));
-    }
-
-    static String status(String resource, String field) {
-        return kubectl("get", resource, "-o", "jsonpath={.status." + field + "}");
-    }
-
-    static String kubectl(String... arguments) {
-        String[] all = Arrays.copyOf(arguments, arguments.length + 1);
-        all[arguments.length] = "--namespace=" + NAMESPACE;
-        return KUBERNETES.kubectl(all);
     }
 }

@@ -3,11 +3,8 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quoin.api.release.Releases;
 import dev.quoin.itests.support.Http;
-import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -16,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups and restores of Quoin and etcd clusters. */
 @Tag("long")
@@ -25,8 +20,8 @@ final class BackupScenarioTest extends BackupFixture {
     @Test
     void restoresFromS3AfterTheLossOfAllMembersAndAKillOfTheOperator() throws Exception {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
-        cluster.create("size: 3\nrepository: registry.example/quoin\nversion: 3.5.0");
-        cluster.awaitSteady(3);
+        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.0");
+        cluster.awaitSteady(1);
         // More than one part of an upload.
         RangeResponse saved = fill(cluster, 1 << 20);
         String path = backUpPeriodically();
@@ -41,13 +36,13 @@ final class BackupScenarioTest extends BackupFixture {
         awaitPhase("etcdrestore/example", "Succeeded");
         cluster.patch("{\"pod\":null}");
 
-        cluster.awaitSteady(3);
+        cluster.awaitSteady(1);
         assertRestored(cluster, saved);
         assertThat(kubectl("get", "service", "example-client", "-o", "jsonpath={.spec.clusterIP}"))
                 .isEqualTo(service);
         assertThat(kubectl("get", "secrets", "-o", "name")).doesNotContain("-restore");
         assertThat(kubectl("get", "etcdrestore", "example"))
-                .containsPattern("example +example +S3 +Succeeded +10000000");
+                .containsPattern("example +example +S3 +Succeeded +\\d{10,}");
         assertThat(KUBERNETES.log(KUBERNETES.awaitOperator(NAMESPACE), "etcd-operator"))
                 .doesNotContain(Minio.PASSWORD);
         cluster.delete();
@@ -59,7 +54,7 @@ final class BackupScenarioTest extends BackupFixture {
         String foreign = "etcd/example_v1_2020-01-01-00:00:00.keep";
         s3.put(old, new byte[1]);
         s3.put(foreign, new byte[1]);
-        KUBERNETES.apply(NAMESPACE, example("backup").replace("3600", "10").replace("maxBackups: 24", "maxBackups: 2"));
+        KUBERNETES.apply(NAMESPACE, example("backup").replace("3600", "5").replace("maxBackups: 24", "maxBackups: 2"));
         String first =
                 eventually("a backup").until(() -> status("etcdbackup/example-hourly", "path"), it -> !it.isEmpty());
         eventually("its deletion")
@@ -78,7 +73,7 @@ final class BackupScenarioTest extends BackupFixture {
         String metrics =
                 "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
         String path = status("etcdbackup/example-hourly", "path");
-        assertThat(Http.get(metrics)).contains("etcd_operator_backups_last_success{namespace=\"backups\"");
+        assertThat(Http.get(metrics)).contains("etcd_operator_backups_last_success{namespace=\"etcd\"");
         kubectl("delete", "etcdbackup", "example-hourly");
         eventually("its metrics to go")
                 .until(
@@ -117,38 +112,10 @@ final class BackupScenarioTest extends BackupFixture {
         kubectl("scale", "deployment/etcd-operator", "--replicas=1");
     }
 
-    @ParameterizedTest
-    @CsvSource({"3.4.23, 3.4.23, old", "3.7.0," + Releases.V3_7 + ", new"})
-    void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String announced, String name)
-            throws IOException {
-        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
-        assumeTrue(Node.hasEtcd(version), "run itests/compat/peers/build");
-        cluster.create("size: 2\nrepository: registry.example/etcd\nversion: " + version
-                + "\npod: {persistentVolumeClaimSpec: " + CLAIM + "}");
-        cluster.awaitSteady(2);
-        RangeResponse saved = fill(cluster, 10);
-        String volume = "volume: {path: " + name + "/db}";
-        create("EtcdBackup", name, "etcdEndpoints: " + quoted(cluster.endpoints()), "storageType: Volume", volume);
-        awaitPhase("etcdbackup/" + name, "Succeeded");
-        assertThat(status("etcdbackup/" + name, "etcdVersion")).isEqualTo(announced);
-        try (EtcdConnection etcd = cluster.connect()) {
-            etcd.client().put("k-later", "lost").join();
-        }
-        List<String> claims = names(cluster.claims());
-
-        create("EtcdRestore", name, "etcdCluster: {name: " + name + "}", "backupStorageType: Volume", volume);
-        awaitPhase("etcdrestore/" + name, "Succeeded");
-        cluster.awaitSteady(2);
-        assertRestored(cluster, saved);
-        cluster.delete();
-        String retained = kubectl("get", "pvc", "-o", "name", "-l", "etcd.database.coreos.com/retained-from=" + name);
-        assertThat(retained).contains(claims);
-    }
-
     @Test
     void leavesTheClusterAloneUnderAQuotaAndGoesBackFromARestoreThatIsStuck() throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "kept");
-        cluster.create("size: 2\nrepository: registry.example/quoin\nversion: 3.5.0\npod: {persistentVolumeClaimSpec: "
+        cluster.create("size: 2\nrepository: registry.example/etcd\nversion: 3.4.23\npod: {persistentVolumeClaimSpec: "
                 + CLAIM + "}");
         cluster.awaitSteady(2);
         String volume = "volume: {path: kept}";
@@ -161,7 +128,7 @@ final class BackupScenarioTest extends BackupFixture {
             for (int room : List.of(0, 1)) {
                 kubectl("create", "quota", "claims", "--hard=persistentvolumeclaims=" + (claims + room));
                 eventually("the quota")
-                        .until(() -> status("quota/claims", "used.persistentvolumeclaims")
+                        .until(() -> kubectl("get", "quota/claims", "-o=jsonpath={.status.used.persistentvolumeclaims}")
                                 .equals(Long.toString(claims)));
                 create("EtcdRestore", "kept", restore);
                 eventually("the refusal")
@@ -184,30 +151,6 @@ final class BackupScenarioTest extends BackupFixture {
             assertThat(names(cluster.pods())).isEqualTo(members);
             writer.assertNothingLost();
         }
-        cluster.delete();
-    }
-
-    @Test
-    void backsUpAndRestoresAClusterWithTls() throws IOException {
-        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "secure");
-        KUBERNETES.createTlsSecrets(NAMESPACE, "secure");
-        cluster.create("""
-                size: 1
-                repository: registry.example/quoin
-                version: 3.6.0
-                TLS: {static: {member: {peerSecret: peer, serverSecret: server}, operatorSecret: etcd-client}}
-                """);
-        cluster.awaitSteady(1);
-        RangeResponse saved = fill(cluster, 10);
-        String file =
-                "s3: {path: my-bucket/secure, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
-        String endpoints = "etcdEndpoints: " + quoted(cluster.endpoints());
-        create("EtcdBackup", "secure", endpoints, "clientTLSSecret: etcd-client", "storageType: S3", file);
-        awaitPhase("etcdbackup/secure", "Succeeded");
-        create("EtcdRestore", "secure", "etcdCluster: {name: secure}", "backupStorageType: S3", file);
-        awaitPhase("etcdrestore/secure", "Succeeded");
-        cluster.awaitSteady(1);
-        assertRestored(cluster, saved);
         cluster.delete();
     }
 

@@ -55,7 +55,7 @@ final class CoreosScenarioTest {
             """;
 
     @Test
-    void deploysUsesAndDeletesACluster() throws IOException {
+    void deploysUsesRepairsAndDeletesACluster() throws IOException {
         assumeTrue(Node.hasEtcd("3.3.15"), "run itests/compat/peers/build");
         Pod operator = deployOperator();
         KUBERNETES.createNamespace("etcd");
@@ -80,6 +80,12 @@ final class CoreosScenarioTest {
         assertThat(etcdctl(cluster.pods().get(0), "endpoint", "health")).contains("is healthy");
         assertThat(etcdctl(cluster.pods().get(1), "put", "foo", "bar")).isEqualTo("OK\n");
         assertThat(etcdctl(cluster.pods().get(2), "get", "foo")).isEqualTo("foo\nbar\n");
+        String leader = cluster.status().leader();
+        KUBERNETES.kubectl("delete", "pod", "-n", "etcd", leader);
+        cluster.awaitRemoval(leader);
+        cluster.awaitSteady(3);
+        assertThat(cluster.pods())
+                .allSatisfy(pod -> assertThat(etcdctl(pod, "get", "foo")).isEqualTo("foo\nbar\n"));
         String metrics = "http://" + operator.getStatus().getPodIP() + ":8080/metrics";
         assertThat(Http.get(metrics))
                 .contains("\netcd_operator_controller_clusters 1\n")

@@ -24,7 +24,7 @@ final class HelmScenarioTest {
     private static final String NAMESPACE = "charted";
 
     @Test
-    void aStandbyTakesOverFromAFrozenLeader() throws IOException {
+    void aStandbyTakesOverFromAFrozenLeaderAndTheDataOutlivesTheChartAndItsCrds() throws IOException {
         KUBERNETES.createNamespace(NAMESPACE);
         KUBERNETES.installChart(
                 NAMESPACE, "--set=replicas=2,monitoring.dashboard=true,securityContext.readOnlyRootFilesystem=true");
@@ -49,7 +49,28 @@ final class HelmScenarioTest {
                         .isEmpty());
         assertThat(cluster.endpoints()).hasSize(1);
         assertMonitoredMetricsExist(cluster.pods().get(0));
-        cluster.delete();
+
+        assertAnOlderChartLeavesTheCrdsAsTheyAre();
+        KUBERNETES.kubectl("delete", "crd", "etcdclusters.etcd.database.coreos.com");
+        eventually("the end of the pods").until(() -> cluster.pods().isEmpty());
+        assertThat(cluster.claims()).singleElement().matches(claim -> !claim.isMarkedForDeletion());
+        assertThat(KUBERNETES.kubectl("get", "secrets", "-n", NAMESPACE)).contains("example-peer-certificate");
+    }
+
+    private static void assertAnOlderChartLeavesTheCrdsAsTheyAre() throws IOException {
+        Path older = Node.file("older-chart");
+        KUBERNETES.run("cp", "-rL", Programs.CHART, older.toString());
+        Path backups = older.resolve("definitions/etcdbackups.yaml");
+        Files.writeString(backups, Files.readString(backups).replace(" held:", " anOlderField:"));
+
+        KUBERNETES.run(
+                "helm", "install", "older", older.toString(), "-n", "second", "--create-namespace", "--set=replicas=0");
+        KUBERNETES.run("helm", "upgrade", "older", older.toString(), "-n", "second", "--reuse-values");
+        KUBERNETES.run("helm", "rollback", "older", "-n", "second");
+        KUBERNETES.run("helm", "uninstall", "older", "-n", "second");
+
+        assertThat(KUBERNETES.kubectl("get", "crd", "etcdbackups.etcd.database.coreos.com", "-o", "json"))
+                .contains("\"held\":");
     }
 
     /** A member that is alone has no metrics of peers, one without TLS none of certificates, and the feature oidc is not among the default ones. */

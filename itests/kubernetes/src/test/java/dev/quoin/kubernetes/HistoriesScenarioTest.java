@@ -3,6 +3,7 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -10,14 +11,15 @@ import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,8 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 final class HistoriesScenarioTest extends BackupFixture {
-    private static final int MAX_BACKUPS = 2;
-
     private enum Act {
         RECREATE_CLUSTER,
         ORPHAN_CLUSTER,
@@ -59,6 +59,7 @@ final class HistoriesScenarioTest extends BackupFixture {
     private int edits;
 
     @Test
+    @Execution(CONCURRENT)
     void theLastBackupOfEachHistoryStaysAndNoIdRestoresTwice() throws IOException {
         submit("create", "EtcdCluster", clusterSpec());
         cluster.awaitSteady(1);
@@ -84,10 +85,7 @@ final class HistoriesScenarioTest extends BackupFixture {
             }
             repeatARestore();
             assertThat(write()).as("the cluster's ID after " + history()).isEqualTo(clusterId);
-            for (int i = 0; i < MAX_BACKUPS; i++) {
-                write();
-                backUp("apply");
-            }
+            backUp("apply");
             assertThat(files())
                     .as("the files after " + history())
                     .containsAll(lastOfEachHistory)
@@ -97,10 +95,11 @@ final class HistoriesScenarioTest extends BackupFixture {
                         .split(" "))
                 .as("the holds after " + history())
                 .containsExactlyInAnyOrderElementsOf(lastOfEachHistory);
-        assertThat(kubectl("get", "etcdbackups")).contains("HELD", status("etcdbackup/seeded", "held[0]"));
+        assertThat(kubectl("get", "etcdbackups")).contains("HELD", status("etcdbackup/seeded", "held.0"));
     }
 
     @Test
+    @Execution(CONCURRENT)
     void theManualsExampleForLostDataRestoresTheHeldFile() throws IOException {
         ManagedCluster example = KUBERNETES.cluster(NAMESPACE, "example");
         create("EtcdCluster", "example", clusterSpec());
@@ -116,7 +115,7 @@ final class HistoriesScenarioTest extends BackupFixture {
 
         String manual = Files.readString(Path.of("../../distribution/docs/kubernetes-backup.md"));
         String script = manual.replaceFirst("(?s).*?### Held backups.*?```bash\n(.*?)```.*", "$1");
-        KUBERNETES.run("bash", "-euc", script.replace("-n etcd", "-n " + NAMESPACE));
+        KUBERNETES.run("bash", "-euc", script);
         awaitPhase("etcdrestore/lost-data", "Succeeded");
         example.awaitSteady(1);
         assertRestored(example, saved);
@@ -138,12 +137,11 @@ final class HistoriesScenarioTest extends BackupFixture {
                 .resource("---\n{apiVersion: etcd.database.coreos.com/v1beta2, kind: " + kind
                         + ", metadata: {name: again}, spec: {" + spec + "}}")
                 .inNamespace(NAMESPACE);
-        for (int i = 0; i < 8; i++) {
+        for (int i = 0; i < 4; i++) {
             resource.delete();
             resource.create();
             eventually("a status of the " + kind)
-                    .until(() -> !kubectl("get", kind + "/again", "-o", "jsonpath={.status}")
-                            .isEmpty());
+                    .until(() -> read(kind.toLowerCase(Locale.ROOT) + "/again").has("status"));
         }
         resource.delete();
     }
@@ -220,15 +218,16 @@ final class HistoriesScenarioTest extends BackupFixture {
     private void backUp(String verb) {
         submit(verb, "EtcdBackup", """
                 etcdEndpoints: ['http://seeded-client.%s.svc:2379'], storageType: S3, %s, backupPolicy: \
-                {backupIntervalInSecond: 86400, maxBackups: %d, acceptCluster: '%s', timeoutInSecond: %d}\
-                """.formatted(
-                        NAMESPACE, file(Minio.BUCKET + "/seeded"), MAX_BACKUPS, accepted, 600 + ++edits));
-        String fields = "jsonpath={.metadata.generation} {.status.observedGeneration} {.status.phase} {.status.path}";
+                {backupIntervalInSecond: 86400, maxBackups: 1, acceptCluster: '%s', timeoutInSecond: %d}\
+                """.formatted(NAMESPACE, file(Minio.BUCKET + "/seeded"), accepted, 600 + ++edits));
         lastBackup = eventually("a backup after " + history())
                 .until(
-                        () -> kubectl("get", "etcdbackup/seeded", "-o", fields),
-                        it -> it.matches("(\\d+) \\1 Succeeded .+"))
-                .replaceFirst(".* ", "");
+                        () -> read("etcdbackup/seeded"),
+                        it -> it.at("/status/observedGeneration").asLong()
+                                        == it.at("/metadata/generation").asLong()
+                                && it.at("/status/phase").asText().equals("Succeeded"))
+                .at("/status/path")
+                .asText();
     }
 
     private static List<String> files() {
@@ -256,7 +255,6 @@ final class HistoriesScenarioTest extends BackupFixture {
         String manifest = "---\n{apiVersion: etcd.database.coreos.com/v1beta2, kind: " + kind
                 + ", metadata: {name: seeded}, spec: {" + spec + "}}";
         eventually("kubectl " + verb + " of the " + kind)
-                .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThatNoException()
                         .isThrownBy(() -> KUBERNETES.run(
                                 "sh", "-c", "echo \"$2\" | kubectl $0 -n $1 -f -", verb, NAMESPACE, manifest)));

@@ -24,16 +24,22 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * The cluster on the {@link Node}, for the tests of one class: {@code @RegisterExtension static final Kubernetes}. What
- * they leave in it is deleted afterwards.
+ * they leave in it is deleted before a class with another instance begins.
  */
 final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAllCallback {
     static final String IMAGE = "registry.example/quoin";
 
+    private static Kubernetes lastUsed;
+
     private KubernetesClient client;
+    private boolean empty;
 
     /** Waits as long as several JVMs may need to start on a loaded machine. */
     static ConditionFactory eventually(String what) {
-        return await(what).atMost(Duration.ofMinutes(6)).pollInterval(Duration.ofSeconds(1));
+        return await(what)
+                .atMost(Duration.ofMinutes(6))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1));
     }
 
     @Override
@@ -47,6 +53,11 @@ final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAl
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         Node.start();
+        empty = !equals(lastUsed);
+        if (empty && lastUsed != null) {
+            deleteEverything();
+        }
+        lastUsed = this;
         Config config = Config.fromKubeconfig(Files.readString(Node.file("admin.conf")));
         config.setRequestTimeout(60_000);
         client = new KubernetesClientBuilder().withConfig(config).build();
@@ -62,11 +73,19 @@ final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAl
                 Programs.log(context.getDisplayName() + "-events"),
                 kubectl("get", "events", "--all-namespaces", "--sort-by=.metadata.resourceVersion"));
         run("cp", "-rL", "/var/log/pods", Programs.log("pods").getParent().toString());
+    }
+
+    private void deleteEverything() {
         run("sh", "-ec", """
                 kubectl get namespaces -o name | grep -vE '/(default|kube-.*)$' | xargs -r kubectl delete --timeout=6m
                 kubectl delete customresourcedefinitions --all
                 kubectl delete clusterrole,clusterrolebinding etcd-operator --ignore-not-found
                 kubectl uncordon node1""");
+    }
+
+    /** False if the previous class has used this instance too, and so has left its operator. */
+    boolean isEmpty() {
+        return empty;
     }
 
     static void delete(Path tree) throws IOException {
@@ -159,19 +178,6 @@ final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAl
                 .replaceAll("(image|repository): quoin", "$1: " + IMAGE);
     }
 
-    /** Creates the Secrets peer, server and etcd-client, with the names that the manual asks for. */
-    void createTlsSecrets(String namespace, String cluster) throws IOException {
-        run("sh", "-ec", """
-                cd "$0"
-                new() { name=$1; shift; openssl req -x509 -noenc -newkey rsa:2048 -subj /CN=$name -keyout $name.key -out $name.crt "$@"; }
-                new ca
-                for kind in peer server etcd-client; do
-                  case $kind in peer) other="*.$2.$1.svc.cluster.local" ;; *) other=$2-client.$1.svc ;; esac
-                  new $kind -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext "subjectAltName=DNS:*.$2.$1.svc,DNS:$other"
-                  kubectl create secret generic $kind -n $1 --from-file=$kind.crt,$kind.key,$kind-ca.crt=ca.crt
-                done""", Files.createTempDirectory(Node.file(""), "tls").toString(), namespace, cluster);
-    }
-
     /** The pod that holds the Lease, once it is ready. */
     Pod awaitOperator(String namespace) {
         return eventually("the operator")
@@ -190,6 +196,12 @@ final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAl
                                     .require();
                         },
                         pod -> Http.succeeds("http://" + pod.getStatus().getPodIP() + ":8080/readyz"));
+    }
+
+    /** The directory of a bound claim's volume. */
+    Path volume(String namespace, String claim) {
+        String name = kubectl("get", "-n", namespace, "pvc", claim, "-o=jsonpath={.spec.volumeName}");
+        return Path.of(kubectl("get", "pv", name, "-o=jsonpath={.spec.local.path}"));
     }
 
     List<Pod> pods(String namespace, Map<String, String> labels) {

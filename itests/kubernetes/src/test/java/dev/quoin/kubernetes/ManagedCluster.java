@@ -43,10 +43,10 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
     /** Deletes only the EtcdCluster, and waits until Kubernetes has deleted what that owns. */
     void deleteResource() {
         kubernetes.kubectl("delete", "-n", namespace, "etcd", name);
+        eventually("the end of the pods").until(() -> pods().isEmpty());
         eventually("deletion")
                 .until(() -> kubernetes
-                        .kubectl(
-                                "get", "pods,services,pdb", "-n", namespace, "-l", "etcd_cluster=" + name, "-o", "name")
+                        .kubectl("get", "services,pdb", "-n", namespace, "-l", "etcd_cluster=" + name, "-o", "name")
                         .isBlank());
     }
 
@@ -120,6 +120,26 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
                     assertThat(condition.observedGeneration()).isEqualTo(generation);
                     assertThat(condition.message()).contains(texts);
                 }));
+    }
+
+    /** Waits until a member has been removed as dead. */
+    void awaitRemoval(String member) {
+        eventually("the removal")
+                .until(() ->
+                        events().contains("Replacing Dead Member: The dead member " + member + " is being replaced"));
+    }
+
+    /** These are the only voters, and they take a write. */
+    void assertServedBy(List<String> members) throws IOException {
+        eventually("the status").untilAsserted(() -> {
+            ClusterStatus status = status();
+            assertThat(status.size()).isEqualTo(members.size());
+            assertThat(status.members().ready()).isEqualTo(members);
+        });
+        assertThat(status().alarms()).isNull();
+        try (EtcdConnection etcd = connect()) {
+            etcd.client().put("during", "1").join();
+        }
     }
 
     void awaitReason(String text) {

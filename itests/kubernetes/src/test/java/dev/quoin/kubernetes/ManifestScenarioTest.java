@@ -10,8 +10,6 @@ import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Writers;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -19,9 +17,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A person replaces, orphans and edits a cluster's manifest, and leaves its CRDs behind. Neither data nor clients suffer. */
+/** A person edits a cluster's manifest, and leaves its CRDs behind. The operator reports the CRDs, and no client suffers. */
 @Tag("long")
-final class ManifestScenarioTest extends BackupFixture {
+final class ManifestScenarioTest extends OperatorFixture {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** The long election timeout keeps a busy machine from failing requests by elections. */
@@ -40,75 +38,33 @@ final class ManifestScenarioTest extends BackupFixture {
 
     private final ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "db");
 
+    /** The chart's role has no right to read CRDs. The operator checks them twice a minute, so the rollouts run meanwhile. */
     @Test
-    void aRestoreRunsOnceAndARolloutFailsNoRequest() throws IOException {
-        String manifest = Files.writeString(Node.file("db.yaml"), MANIFEST).toString();
-        kubectl("create", "-f", manifest);
-        cluster.awaitReady();
-        create(
-                "EtcdBackup",
-                "once",
-                "etcdEndpoints: ['http://db-client.backups.svc:2379']",
-                "storageType: Volume, volume: {path: db}");
-        awaitPhase("etcdbackup/once", "Succeeded");
-        restore("id: once");
-        awaitPhase("etcdrestore/r", "Succeeded");
+    void aRolloutFailsNoRequestAndOldCrdsAreReported() {
+        KUBERNETES.apply(NAMESPACE, MANIFEST);
         cluster.awaitSteady(1);
-        List<String> restored = names(cluster.pods());
-        putByNewConnection();
-
-        kubectl("replace", "-f", manifest);
-        assertRestoreIsSkipped();
-        kubectl("delete", "etcd/db", "--cascade=orphan");
-        kubectl("create", "-f", manifest);
-        assertRestoreIsSkipped();
-        cluster.awaitSteady(1);
-        assertThat(names(cluster.pods())).isEqualTo(restored);
-        System.out.println("The restore has run once");
-
-        useOldCrds();
-        System.out.println("The old CRDs were reported");
-        // A single member is removed while it runs. One of two is shut down first.
-        rollOut(1);
-        cluster.patch("{\"size\":2}");
-        cluster.awaitSteady(2);
-        rollOut(2);
-        kubectl("replace", "-f", manifest);
-        assertRestoreIsSkipped();
-        try (var etcd = cluster.connect()) {
-            assertThat(etcd.client().get("pear").join()).isPresent();
-        }
-    }
-
-    private static void restore(String id) {
-        kubectl("delete", "etcdrestore/r", "--ignore-not-found");
-        create("EtcdRestore", "r", "etcdCluster: {name: db}, backupStorageType: Volume, volume: {path: db}", id);
-    }
-
-    private static void assertRestoreIsSkipped() {
-        restore("id: once");
-        awaitPhase("etcdrestore/r", "Succeeded");
-        assertThat(status("etcdrestore/r", "message")).contains("has already run");
-    }
-
-    /** The chart's role has no right to read CRDs. */
-    private static void useOldCrds() {
         String metrics =
                 "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
         assertThat(KUBERNETES.events(NAMESPACE, "etcd-operator")).noneMatch(event -> event.startsWith("OutdatedCRDs"));
         removeFromCrd("etcdbackups", "status", "held");
         removeFromCrd("etcdrestores", "spec", "id");
-        eventually("the event")
-                .untilAsserted(() -> assertThat(KUBERNETES.events(NAMESPACE, "etcd-operator"))
-                        .anySatisfy(event -> assertThat(event)
-                                .contains("OutdatedCRDs", "EtcdBackup.status.held", "EtcdRestore.spec.id")
-                                .contains("kubectl apply -f kubernetes/crds/")));
-        assertThat(KUBERNETES.log(KUBERNETES.awaitOperator(NAMESPACE), "etcd-operator"))
-                .contains("OutdatedCRDs");
-        eventually("the metric").until(() -> Http.get(metrics), page -> outdated(page) == 2);
-
-        Path crds = Programs.MANIFESTS.resolve("crds");
-        kubectl("apply", "-f", crds.toString());
+        try {
+            // A single member is removed while it runs. One of two is shut down first.
+            rollOut(1);
+            eventually("the event")
+                    .untilAsserted(() -> assertThat(KUBERNETES.events(NAMESPACE, "etcd-operator"))
+                            .anySatisfy(event -> assertThat(event)
+                                    .contains("OutdatedCRDs", "EtcdBackup.status.held", "EtcdRestore.spec.id")
+                                    .contains("kubectl apply -f kubernetes/crds/")));
+            assertThat(KUBERNETES.log(KUBERNETES.awaitOperator(NAMESPACE), "etcd-operator"))
+                    .contains("OutdatedCRDs");
+            eventually("the metric").until(() -> Http.get(metrics), page -> outdated(page) == 2);
+        } finally {
+            kubectl("apply", "-f", Programs.MANIFESTS.resolve("crds").toString());
+        }
+        cluster.patch("{\"size\":2}");
+        cluster.awaitSteady(2);
+        rollOut(2);
         eventually("the metric's end").until(() -> Http.get(metrics), page -> outdated(page) == 0);
     }
 

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,8 +60,23 @@ final class Node {
         ctr("tasks", "kill", "--signal=SIG" + signal, id.replace("containerd://", ""));
     }
 
-    static Path emptyDir(Pod pod, String volume) {
-        return Path.of("/var/lib/kubelet/pods", pod.getMetadata().getUid(), "volumes/kubernetes.io~empty-dir", volume);
+    /** Stops the container etcd of a pod as soon as it runs. The kubelet may report it only when the member already serves. */
+    static void stopAtStart(String pod) {
+        String filter = "labels.\"io.kubernetes.pod.name\"==" + pod + ",labels.\"io.kubernetes.container.name\"==etcd";
+        String id = Kubernetes.eventually("the container of " + pod)
+                .pollInterval(Duration.ofMillis(100))
+                .until(
+                        () -> ctr("containers", "list", "-q", filter)
+                                .lines()
+                                .filter(Node::runs)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        ctr("tasks", "kill", "--signal=SIGSTOP", id);
+    }
+
+    private static boolean runs(String container) {
+        return ctr("tasks", "list").lines().anyMatch(task -> task.startsWith(container) && task.contains("RUNNING"));
     }
 
     /** Takes lines of a hosts file. The cluster's DNS answers a reverse lookup with a line's names, in their order. */

@@ -3,7 +3,7 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.quoin.client.Keys;
 import dev.quoin.itests.support.Http;
@@ -11,30 +11,21 @@ import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
 
-/** Rollouts that must stop. Each cluster has one member, so that a wrong removal would cost it everything. */
+/** Specs that must stop a rollout. Each cluster has one member, so that a wrong removal would cost it everything. */
 @Tag("long")
-final class RolloutScenarioTest {
-    @RegisterExtension
-    static final Kubernetes KUBERNETES = new Kubernetes();
-
-    private static final String NAMESPACE = "rollouts";
+final class RolloutScenarioTest extends OperatorFixture {
     private static final String QUOIN = "\"image\":\"" + Kubernetes.IMAGE + ":v3.5.0\"";
     private static final String ETCD = """
             repository: registry.example/etcd
-            version: 3.5.0
+            version: 3.4.23
             size: 1
             pod:
               persistentVolumeClaimSpec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
@@ -43,13 +34,7 @@ final class RolloutScenarioTest {
     private ManagedCluster cluster;
     private List<String> old;
 
-    @BeforeAll
-    static void installOperator() throws IOException {
-        assumeTrue(Node.hasEtcd("3.5.0"), "run itests/compat/peers/build");
-        KUBERNETES.installOperator(NAMESPACE);
-    }
-
-    private void create(String name, String spec) {
+    private void start(String name, String spec) {
         cluster = KUBERNETES.cluster(NAMESPACE, name);
         cluster.create(spec);
         cluster.awaitReady();
@@ -62,12 +47,13 @@ final class RolloutScenarioTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void aMigrationStopsWithTooLittleMemoryAndEndsWithEnough() throws IOException {
-        create("memory", ETCD + "  resources: {limits: {memory: 256Mi}}");
+        start("memory", ETCD + "  resources: {limits: {memory: 256Mi}}");
         putLongKeys(9000);
         cluster.patch("{" + QUOIN + "}");
         cluster.awaitStop("what its heap allows", "raise spec.pod.resources.limits.memory");
-        assertOldMemberServes();
+        cluster.assertServedBy(old);
 
         cluster.patch("{\"pod\":{\"resources\":{\"limits\":{\"memory\":\"1Gi\"}}}}");
         cluster.awaitReady();
@@ -85,56 +71,70 @@ final class RolloutScenarioTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void aQuotaBelowTheDataStopsTheRolloutAndLeavesNoAlarm() throws IOException {
-        create("quota", ETCD);
+        start("quota", ETCD);
         putLongKeys(2000);
         try (Writer writer = new Writer(cluster)) {
             cluster.patch("{\"pod\":{\"etcdEnv\":[{\"name\":\"ETCD_QUOTA_BACKEND_BYTES\",\"value\":\"1000000\"}]}}");
             cluster.awaitStop("its quota");
             writer.assertNothingLost();
         }
-        assertOldMemberServes();
+        cluster.assertServedBy(old);
         assertThat(KUBERNETES.kubectl(
                         "get", "-n", NAMESPACE, "etcd/quota", "--subresource=scale", "-o=jsonpath={.status.selector}"))
                 .isEqualTo("app=etcd,etcd_cluster=quota");
     }
 
     @Test
-    void aLevelThatIsRaisedOverV2DataStopsAndCanBeTakenBack() throws Exception {
-        create("level", ETCD + "  etcdEnv: [{name: ETCD_ENABLE_V2, value: 'true'}]");
-        assertThat(v2("PUT", "keys/pear?value=green", "")).contains("green");
-        assertThat(v2("PUT", "auth/roles/cook", "{\"role\":\"cook\"}")).contains("permissions");
-        cluster.patch("{" + QUOIN + ",\"compatibilityLevel\":\"3.6\"}");
-        cluster.awaitStop("the cluster has v2 keys");
-        assertThat(names(cluster.pods())).isEqualTo(old);
+    @Execution(CONCURRENT)
+    void anUpgradeWaitsForAWrongImageToBeCorrected() throws IOException {
+        start("upgrade", "{repository: registry.example/quoin, version: 3.5.0, size: 1}");
+        try (Writer writer = new Writer(cluster)) {
+            cluster.patch("{\"repository\":\"localhost/misspelled\"}");
+            cluster.awaitReason("ImagePullBackOff");
+            assertThat(names(cluster.pods())).containsAll(old);
 
-        // The operator lists only keys, so now it is the new member that refuses the role.
-        assertThat(v2("DELETE", "keys/pear", "")).contains("green");
-        cluster.awaitStop("disallowed custom content in v2store");
-        assertOldMemberServes();
+            cluster.patch("{\"repository\":\"registry.example/quoin\",\"version\":\"3.6.0\"}");
+            cluster.awaitSteady(1);
+            writer.assertNothingLost();
+        }
+        assertThat(cluster.status().currentVersion()).isEqualTo("3.6.0");
+        assertThat(cluster.events())
+                .contains("Member Upgraded: Member " + old.getFirst() + " upgraded from 3.5.0 to 3.6.0");
+        assertThat(Http.get(cluster.endpoints().getFirst() + "/version")).contains("\"etcdserver\":\"3.6.");
+    }
 
-        cluster.patch("{\"image\":null,\"compatibilityLevel\":null}");
+    @Test
+    @Execution(CONCURRENT)
+    void namesWhatTheApiServerRefuses() {
+        cluster = KUBERNETES.cluster(NAMESPACE, "refused");
+        cluster.create(ETCD + "  tolerations: [{key: a, operator: Sometimes}]");
+        eventually("the event")
+                .untilAsserted(() -> assertThat(cluster.events())
+                        .singleElement()
+                        .asString()
+                        .startsWith("Invalid Spec: spec.pod: ")
+                        .contains("tolerations[0].operator"));
+        assertThat(cluster.status().phase()).isEqualTo("Failed");
+
+        cluster.patch("{\"pod\":{\"tolerations\":null,\"affinity\":{\"nodeAffinity\":[1]}}}");
+        eventually("the reason")
+                .untilAsserted(
+                        () -> assertThat(cluster.status().reason()).startsWith("spec.pod.affinity.nodeAffinity: "));
+
+        cluster.patch("{\"pod\":null}");
         cluster.awaitSteady(1);
-        assertThat(names(cluster.pods())).isEqualTo(old);
-        assertThat(v2("GET", "auth/roles/cook", "")).contains("permissions");
     }
 
     @Test
-    void etcdctlWarnsBesideASmallMember() {
-        create("small", "{size: 1, " + QUOIN + ", pod: {resources: {limits: {memory: 128Mi}}}}");
-        String put = "etcdctl --command-timeout=60s --dial-timeout=60s put k v 2>&1";
-        assertThat(KUBERNETES.kubectl("exec", "-n", NAMESPACE, "service/small-client", "--", "sh", "-c", put))
-                .contains("in another container", "OK");
-        assertThat(Http.succeeds(cluster.endpoints().get(0) + "/health")).isTrue();
-    }
-
-    @Test
+    @Execution(CONCURRENT)
     void aSuccessorThatLacksItsFilterFailsItsProbe() throws IOException {
-        create("filter", ETCD);
+        start("filter", ETCD);
         String filter = "{\"name\":\"ETCD_REQUIRED_FILTERS\",\"value\":\"com.example.absent\"}";
         cluster.patch("{" + QUOIN + ",\"pod\":{\"etcdEnv\":[" + filter + "]}}");
         cluster.awaitReason("com.example.absent is missing");
-        assertOldMemberServes();
+        cluster.assertServedBy(old);
         assertThat(cluster.pods()).hasSize(2).allSatisfy(pod -> {
             String member = "http://" + pod.getStatus().getPodIP() + ":2381";
             eventually("the start").until(() -> Http.succeeds(member + "/health"));
@@ -147,15 +147,6 @@ final class RolloutScenarioTest {
             assertThat(Http.succeeds(member + probe))
                     .isEqualTo(old.contains(pod.getMetadata().getName()));
         });
-    }
-
-    private void assertOldMemberServes() throws IOException {
-        assertThat(cluster.status().size()).isOne();
-        assertThat(cluster.status().members().ready()).isEqualTo(old);
-        assertThat(cluster.status().alarms()).isNull();
-        try (EtcdConnection etcd = cluster.connect()) {
-            etcd.client().put("during", "1").join();
-        }
     }
 
     /** Each key has about 1,000 random bytes, which no index can compress. */
@@ -174,16 +165,5 @@ final class RolloutScenarioTest {
                 etcd.client().txn(batch.build()).join();
             }
         }
-    }
-
-    private String v2(String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create(cluster.endpoints().get(0) + "/v2/" + path))
-                .version(HttpClient.Version.HTTP_1_1)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
     }
 }

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 
 /** Writes new keys to the ready members, and checks that no acknowledged write is lost. */
 final class Writer implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final int REFRESH_WRITES = 40;
-    private static final int PROGRESS_WRITES = 10;
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final int REFRESH_WRITES = 10;
+    private static final int PROGRESS_WRITES = 4;
 
     private final ManagedCluster cluster;
     private final EtcdConnection connection;
