@@ -81,7 +81,8 @@ final class CoreosScenarioTest {
         assertThat(etcdctl(cluster.pods().get(1), "put", "foo", "bar")).isEqualTo("OK\n");
         assertThat(etcdctl(cluster.pods().get(2), "get", "foo")).isEqualTo("foo\nbar\n");
         String leader = cluster.status().leader();
-        KUBERNETES.kubectl("delete", "pod", "-n", "etcd", leader);
+        // The node has a default storage class, so the member would restart on its claim.
+        KUBERNETES.kubectl("delete", "-n", "etcd", "pvc/" + leader, "pod/" + leader);
         cluster.awaitRemoval(leader);
         cluster.awaitSteady(3);
         assertThat(cluster.pods())
