@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * The seeds of {@link Seeds#timed}. With {@code -Dfull} they are the regression seeds, and then consecutive new ones until the
+ * The seeds of {@link Seeds#timed}. The regression seeds come first. With {@code -Dfull}, consecutive new ones follow until the
  * time is over. Run each seed before asking for the next: do not collect them, or feed them to concurrent parameterized tests.
  *
  * @param count the number of seeds of the default run, and the least number of new ones
@@ -17,7 +18,7 @@ import java.util.stream.LongStream;
  */
 public record SeedSeries(int count, Duration time, List<Long> regressions, boolean fixed) implements Iterable<Long> {
 
-    /** With {@code -Dfull}, these seeds come first. */
+    /** These seeds come first, in every tier. */
     public SeedSeries after(long... regressions) {
         return new SeedSeries(count, time, LongStream.of(regressions).boxed().toList(), fixed);
     }
@@ -40,7 +41,8 @@ public record SeedSeries(int count, Duration time, List<Long> regressions, boole
         if (Seeds.full()) {
             return new Timed(regressions.iterator(), Seeds.rounds(count, time));
         }
-        return (fixed ? LongStream.range(0, count) : Seeds.of(count)).iterator();
+        LongStream counted = fixed ? LongStream.range(0, count) : Seeds.of(count);
+        return Stream.concat(regressions.stream(), counted.boxed()).distinct().iterator();
     }
 
     static final class Timed implements Iterator<Long> {

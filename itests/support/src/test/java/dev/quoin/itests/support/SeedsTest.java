@@ -22,6 +22,13 @@ final class SeedsTest {
     }
 
     @Test
+    void theDefaultRunHasTheRegressionSeedsToo() {
+        assertThat(new SeedSeries(2, Duration.ZERO, List.of(-7L), true))
+                .startsWith(-7L)
+                .hasSize(3);
+    }
+
+    @Test
     void aSeedThatWasAnnouncedComesAlthoughTheTimeEndsMeanwhile() {
         boolean[] timeLeft = {true};
         Iterator<Long> seeds = new SeedSeries.Timed(List.<Long>of().iterator(), round -> timeLeft[0]);
