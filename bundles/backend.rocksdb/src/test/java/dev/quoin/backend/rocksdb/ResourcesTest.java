@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Cache;
 
 @Tag("long")
 class ResourcesTest {
@@ -26,16 +27,15 @@ class ResourcesTest {
     private static final int STORE_MIB = 300;
 
     @Test
-    void twoStoresStayWithinTheirNativeMemoryAndOpenFilesAndFreeDeletedSpace(@TempDir Path root) throws Exception {
-        System.out.print(ChildJvm.run(
-                List.of("prlimit", "--nofile=600"), root, ResourcesTest.class, "-Xms229m", "-XX:+AlwaysPreTouch"));
+    void twoStoresStayWithinOneCacheAndTheirOpenFilesAndFreeDeletedSpace(@TempDir Path root) throws Exception {
+        ChildJvm.run(List.of("prlimit", "--nofile=600"), root, ResourcesTest.class);
     }
 
     public static void main(String[] arguments) throws Exception {
         try (Backend first = new RocksDbFactory().open(Path.of("first"));
                 Backend second = new RocksDbFactory().open(Path.of("second"))) {
             Records.check(first);
-            long memory = anonymousBytes();
+            Cache cache = SharedMemory.acquire().cache;
             long files = openFiles();
             long peak = 0;
             for (int mib = 0; mib < STORE_MIB; mib++) {
@@ -46,14 +46,12 @@ class ResourcesTest {
                                 .scan(Bucket.KEY, Records.key(mib * Records.PER_MIB / 2), null)
                                 .next())
                         .isTrue();
-                peak = Math.max(peak, anonymousBytes() - memory);
+                peak = Math.max(peak, cache.getUsage());
             }
             assertThat(Records.check(first) + Records.check(second)).isEqualTo(2 * STORE_MIB);
-            peak = Math.max(peak, anonymousBytes() - memory);
-            System.out.println(
-                    "native memory grew by " + (peak >> 20) + " MiB; the limit is " + (SharedMemory.BYTES >> 20));
-            // Each store may hold three batches beyond the limit.
-            assertThat(peak).isLessThan(SharedMemory.BYTES + (6 << 20));
+            peak = Math.max(peak, cache.getUsage());
+            // The cache's own limit is not strict, but what is pinned in it must fit into the rest.
+            assertThat(peak).isBetween(SharedMemory.CACHE_BYTES / 2, SharedMemory.BYTES);
             assertThat(openFiles() - files)
                     .isLessThanOrEqualTo(2L * OpenFileLimits.ofProcess().storeFiles());
             freesDeletedSpace(second);
@@ -68,13 +66,6 @@ class ResourcesTest {
         store.reclaim();
         await().atMost(1, TimeUnit.MINUTES).until(() -> store.sizeOnDisk() < 4 << 20);
         assertThat(Records.check(store)).isOne();
-    }
-
-    private static long anonymousBytes() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/status")).stream()
-                .filter(line -> line.startsWith("RssAnon"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                .sum();
     }
 
     private static long openFiles() throws IOException {

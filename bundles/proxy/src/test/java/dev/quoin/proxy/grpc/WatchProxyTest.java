@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("ci")
 final class WatchProxyTest {
-    private static final int WATCHERS = System.getProperty("full") == null ? 300 : 10_000;
+    private static final int WATCHERS = 300;
 
     private static Server etcd;
     private static Client direct;

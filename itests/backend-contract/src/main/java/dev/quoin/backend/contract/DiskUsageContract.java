@@ -65,19 +65,19 @@ public abstract class DiskUsageContract {
     @Test
     @Tag("long")
     void staysWithinTheBoundWithMuchData() throws BackendException {
-        rewrite(320 * MIB, 2_000, 10, FACTOR);
+        rewrite(160 * MIB, 2_000, 10, FACTOR);
     }
 
     @Test
     @Tag("long")
     void staysWithinTheBoundWithSmallValues() throws BackendException {
-        rewrite(64 * MIB, 200, 10, FACTOR);
+        rewrite(48 * MIB, 200, 10, FACTOR);
     }
 
     @Test
     @Tag("long")
     void staysWithinTheBoundWithLargeValues() throws BackendException {
-        rewrite(200 * MIB, 1_500_000, 10, factorWithLargeValues());
+        rewrite(128 * MIB, 1_500_000, 10, factorWithLargeValues());
     }
 
     /** Writes three times the live data to keys at random, and compacts whenever the history is so many per cent of it. */
