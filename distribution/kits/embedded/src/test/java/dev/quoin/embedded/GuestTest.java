@@ -70,24 +70,15 @@ class GuestTest {
 
     @Test
     @Tag("long")
-    void theConsoleLeavesNoThread() throws Exception {
-        try (EmbeddedMember member = host.member("a").flags("--enable-console").start()) {
-            await(member.ready());
-            Await.until(
-                    "the console's list of members",
-                    () -> Host.get(member, "/console/api/members").contains(" 200 "));
-        }
-        assertThat(memberLoaders()).isEmpty();
-    }
-
-    @Test
-    @Tag("long")
-    void theClassesOfAClosedMemberAreUnloaded() throws Exception {
-        EmbeddedMember member = host.member("a").start();
+    void aClosedMemberWithAConsoleLeavesNoThreadAndItsClassesAreUnloaded() throws Exception {
+        EmbeddedMember member = host.member("a").flags("--enable-console").start();
         WeakReference<ClassLoader> loader;
         try (member) {
             await(member.ready());
             await(member.client().put("k", "v"));
+            Await.until(
+                    "the console's list of members",
+                    () -> Host.get(member, "/console/api/members").contains(" 200 "));
             loader = memberLoaders().findFirst().map(WeakReference::new).orElseThrow();
         }
         assertThat(memberLoaders()).isEmpty();

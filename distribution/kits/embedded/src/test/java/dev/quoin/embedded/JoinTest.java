@@ -158,24 +158,17 @@ class JoinTest extends ClusterFixture {
 
     @Test
     @Tag("long")
-    void aMemberKeepsItsClustersLevelIfItRestartsBeforeItsStoreHasIt() throws Exception {
-        Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
-        MemberBuilder builder = host.smallMember("a").join(etcd.endpoint());
-        ready(builder).close();
-        // The memory engine starts empty, and has no checkpoint after a crash.
-        Program.output("sh", "-c", "rm -f \"$0\"/*.snap*", directory.resolve("a/member/snap"));
-        assertThat(Host.get(ready(builder), "/version")).contains("\"etcdserver\":\"3.4");
-    }
-
-    @Test
-    @Tag("long")
-    void aMemberTellsEtcdItsNewAddressAndACopyOfItsDataIsRefused() throws Exception {
+    void aRestartedMemberKeepsEtcdsLevelTellsItsNewAddressAndACopyOfItsDataIsRefused() throws Exception {
         Server etcd = closedLater(SystemEtcd.start(directory.resolve("etcd")));
         MemberBuilder builder = host.smallMember("a").join(etcd.endpoint());
         ready(builder).close();
         assertThat(etcd.print("lease", "list")).contains("found 0 leases");
         String moved = Host.freeUrl();
-        ready(builder.peerUrls(moved)).close();
+        // The memory engine starts empty, and has no checkpoint after a crash. So its store does not have the level.
+        Program.output("sh", "-c", "rm -f \"$0\"/*.snap*", directory.resolve("a/member/snap"));
+        try (EmbeddedMember restarted = ready(builder.peerUrls(moved))) {
+            assertThat(Host.get(restarted, "/version")).contains("\"etcdserver\":\"3.4");
+        }
         Path copy = copyOf("a");
         // A stale flag changes nothing while the recorded URL works.
         EmbeddedMember member = ready(builder.flags("--initial-advertise-peer-urls=" + Host.freeUrl()));

@@ -139,9 +139,14 @@ class LifecycleTest {
     }
 
     @Test
-    void dataOutlivesARestartWithTlsFromAConfigurationFile() throws Exception {
-        try (EmbeddedMember first = host.member("a").start()) {
+    void anAddedBundleLogsToTheHostAndDataOutlivesARestartWithTlsFromAConfigurationFile() throws Exception {
+        try (EmbeddedMember first = host.member("a")
+                .bundles(greeterBundle())
+                .configuration("greeter", Map.of("whom", "world"))
+                .start()) {
             await(first.ready());
+            Await.until(
+                    "the greeting", () -> host.log().contains("WARNING dev.quoin.lib.com.example.Greeter hello world"));
             await(first.client().put("k", "v"));
         }
         String url = Host.freeUrl().replace("http", "https");
@@ -226,18 +231,6 @@ class LifecycleTest {
     public static final class Greeter {
         public void activate(Map<String, Object> settings) {
             LoggerFactory.getLogger("com.example.Greeter").warn("hello {}", settings.get("whom"));
-        }
-    }
-
-    @Test
-    void anAddedBundleGetsItsConfigurationAndLogsToTheHost() throws Exception {
-        try (EmbeddedMember member = host.smallMember("a")
-                .bundles(greeterBundle())
-                .configuration("greeter", Map.of("whom", "world"))
-                .start()) {
-            await(member.ready());
-            Await.until(
-                    "the greeting", () -> host.log().contains("WARNING dev.quoin.lib.com.example.Greeter hello world"));
         }
     }
 

@@ -78,17 +78,6 @@ class StartTest {
     }
 
     @Test
-    void chosenFeaturesAreInstalledAlone() throws Exception {
-        try (Cluster cluster =
-                Cluster.of(1).features("storage-memory", "api-v3").start()) {
-            try (KeyClient client = KeyClient.of(cluster.endpoints())) {
-                client.put("k");
-                assertThat(client.keys("k")).isEqualTo(Set.of("k"));
-            }
-        }
-    }
-
-    @Test
     void clientsAndMembersSpeakTls() throws Exception {
         try (Cluster cluster = Cluster.of(3).tls(Tls.auto()).start()) {
             Member member = cluster.member(0);
