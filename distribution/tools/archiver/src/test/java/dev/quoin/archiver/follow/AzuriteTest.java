@@ -62,7 +62,7 @@ class AzuriteTest {
 
     @Seeded(count = 1)
     void everyRevisionCanBeExportedAfterFaultsAtAnyRequest(long seed, @TempDir Path directory) throws Exception {
-        new OutageScenario(seed)
+        new OutageScenario(seed, Duration.ofSeconds(1))
                 .run(
                         directory,
                         url,

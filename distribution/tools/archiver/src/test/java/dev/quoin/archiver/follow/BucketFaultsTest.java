@@ -6,6 +6,7 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.http.MockBucket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Random;
@@ -26,7 +27,7 @@ class BucketFaultsTest {
             try (MockBucket mock = vendor.mock()) {
                 mock.writeOnce = true;
                 mock.pageSize = 10;
-                new OutageScenario(seeds.nextLong())
+                new OutageScenario(seeds.nextLong(), Duration.ofMillis(250))
                         .run(
                                 directory,
                                 mock.url(),

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ManyFilesTest {
 
-    private static final int FILES = 200_000;
+    /** The spool holds fewer tasks than this. */
+    private static final int FILES = 35_000;
 
     @Test
     void archiveIsListedRestoredContinuedAndPruned(@TempDir Path directory) throws Exception {

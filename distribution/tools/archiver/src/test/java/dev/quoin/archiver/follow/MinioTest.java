@@ -122,7 +122,7 @@ class MinioTest {
 
     @Seeded(count = 1)
     void archiveUnderObjectLockOutlivesFaultsAtAnyRequest(long seed, @TempDir Path directory) throws Exception {
-        new OutageScenario(seed)
+        new OutageScenario(seed, Duration.ofSeconds(1))
                 .run(directory, url, (server, connection) -> openLocked(server, connection, "seed" + seed));
     }
 

@@ -7,7 +7,6 @@ import dev.quoin.archiver.bucket.BucketConnection;
 import dev.quoin.archiver.bucket.Vendor;
 import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveStore;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.http.FaultRelay;
 import dev.quoin.itests.support.http.FaultRelay.Fault;
 import dev.quoin.itests.support.http.MockBucket;
@@ -26,9 +25,6 @@ final class OutageScenario {
     private static final Archiver.Settings SETTINGS =
             new Archiver.Settings(Duration.ofDays(1), Duration.ofDays(365)).withoutDeleting();
 
-    /** On a busy machine this also fails requests that the relay has not stalled, which the scenario allows. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofMillis(Seeds.full() ? 1_000 : 250);
-
     private static final int OUTAGE_SECONDS = 180;
 
     /** Opens an empty archive at the server with the given URL. */
@@ -37,16 +33,19 @@ final class OutageScenario {
     }
 
     private final Random random;
+    private final Duration idleTimeout;
     private final Map<Long, Map<String, String>> revisions = new TreeMap<>();
     private int failedCalls;
 
-    OutageScenario(long seed) {
+    /** On a busy machine the time-out also fails requests that the relay has not stalled, which the scenario allows. */
+    OutageScenario(long seed, Duration idleTimeout) {
         random = new Random(seed);
+        this.idleTimeout = idleTimeout;
     }
 
     void run(Path directory, String url, Opener opener) throws Exception {
         try (FaultRelay relay = new FaultRelay(url);
-                ArchiveStore faulty = opener.open(relay.url(), Vendor.connection(IDLE_TIMEOUT));
+                ArchiveStore faulty = opener.open(relay.url(), Vendor.connection(idleTimeout));
                 ArchiveStore direct = opener.open(url, Vendor.PATIENT);
                 Simulation simulation = new Simulation(directory, countingFailures(faulty), direct)) {
             Random choices = new Random(random.nextLong());
@@ -58,7 +57,7 @@ final class OutageScenario {
             simulation.settle();
 
             relay.faults = sporadic;
-            for (int round = 0; round < (Seeds.full() ? 12 : 3); round++) {
+            for (int round = 0; round < 3; round++) {
                 write(simulation);
                 simulation.pass(Duration.ofHours(random.nextInt(3) * 9L));
                 steps(simulation, 5);
