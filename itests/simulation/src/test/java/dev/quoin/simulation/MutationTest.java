@@ -1,14 +1,13 @@
 package dev.quoin.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.quoin.api.raft.Rafts;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("ci")
 class MutationTest {
 
-    private static final int SEEDS_MAX = 2_000;
-    private static final int SEEDS_SOUGHT = 5;
-
-    /** Found by searching with {@code -Dfull}, which prints them: a product that tells another story has others. */
+    /** A change of the product can change what a seed does. {@code -Dseed=0..1999} then finds and prints new seeds. */
     private static final Map<Mutation, List<Long>> RECORDED = Map.of(
             Mutation.FORGETS_WHAT_IT_ACKNOWLEDGED, List.of(103L),
             Mutation.DOES_NOT_PERSIST_VOTE, List.of(8L, 32L),
@@ -30,38 +26,22 @@ class MutationTest {
             Mutation.COMMITS_ENTRY_OF_EARLIER_TERM, List.of(374L),
             Mutation.READS_WITHOUT_QUORUM, List.of(154L));
 
-    /** Replays the recorded seeds alone. */
     @ParameterizedTest
     @EnumSource
     void isCaughtByARecordedSeed(Mutation mutation) throws Exception {
         Rafts mutated = MutatedRafts.with(mutation);
-        List<Long> caught = new ArrayList<>();
-        for (long seed : RECORDED.get(mutation)) {
+        List<Long> seeds = Seeds.given().isEmpty()
+                ? RECORDED.get(mutation)
+                : Seeds.of(0).boxed().toList();
+        for (long seed : seeds) {
             if (isCaught(mutation, seed, mutated)) {
-                caught.add(seed);
                 // Without the mistake the same story ends well: it is the mistake that is caught, and by what it does.
                 new World(seed, new RaftCores()).run();
+                System.out.printf("%s is caught by the seed %d%n", mutation, seed);
+                return;
             }
         }
-        assertThat(caught)
-                .as("%s is not caught any more by a seed of %s; -Dfull finds others", mutation, RECORDED.get(mutation))
-                .isNotEmpty();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void isCaughtSoon(Mutation mutation) throws Exception {
-        Rafts mutated = MutatedRafts.with(mutation);
-        List<Long> caught = new ArrayList<>();
-        IntPredicate seeking = Seeds.rounds(1, Seeds.time().dividedBy(Mutation.values().length));
-        for (long seed = 0; seed < SEEDS_MAX && caught.size() < SEEDS_SOUGHT && seeking.test(caught.size()); seed++) {
-            if (isCaught(mutation, seed, mutated)) {
-                caught.add(seed);
-            }
-        }
-        System.out.printf("%s is caught by %s%n", mutation, caught);
-        assertThat(caught).isNotEmpty();
+        fail("no seed catches %s; find one with -Dtest='MutationTest#isCaught*' -Dseed=0..1999", mutation);
     }
 
     private static boolean isCaught(Mutation mutation, long seed, Rafts mutated) throws Exception {

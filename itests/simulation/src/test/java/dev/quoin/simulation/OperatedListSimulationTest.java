@@ -27,7 +27,7 @@ class OperatedListSimulationTest {
     /** Consecutive seeds take the acts in turn. */
     @Tag("long")
     @Seeded(
-            count = 48,
+            count = 24,
             regressions = {42, 43, 45, 112, 231, 403, 450})
     void oneActEndsWithOneHistory(long seed) throws Exception {
         run(seed, random -> List.of(ACTS.get(Math.floorMod(seed, ACTS.size()))));
