@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Continuous backups, and restores from them. */
 @Tag("long")
 final class ArchiveScenarioTest extends BackupFixture {
-    private static final int SEGMENTS = 100;
+    private static final int SEGMENTS = 200_000;
 
     @Test
     void restoresATimeFromAnEncryptedArchiveInS3AndContinuesIt(@TempDir Path keys) throws IOException {
@@ -105,12 +105,13 @@ final class ArchiveScenarioTest extends BackupFixture {
     }
 
     @Test
-    void restoresAnotherClustersArchiveAndContinuesAndPrunesItOnceTheIdIsAccepted() throws IOException {
+    void restoresAndPrunesAnArchiveOf200000FilesWithinTheChartsMemoryLimit() throws IOException {
         ManagedCluster cluster = running("other");
         create("EtcdBackup", "base", endpoints(cluster), "storageType: Volume", "volume: {path: other/snapshot}");
         awaitPhase("etcdbackup/base", "Succeeded");
         Path folder = KUBERNETES.volume(NAMESPACE, "files").resolve(NAMESPACE, "other");
         long revision = writeArchive(folder);
+        String operator = operatorContainer();
 
         String path = "volume: {path: other}";
         create("EtcdRestore", "other", "etcdCluster: {name: other}", "backupStorageType: Volume", path, "time: latest");
@@ -133,6 +134,7 @@ final class ArchiveScenarioTest extends BackupFixture {
                         .noneMatch(file -> file.timeline() == 1 && file.kind() == ArchiveFile.Kind.LOG);
             }
         });
+        assertThat(operatorContainer()).as("the operator was not restarted").isEqualTo(operator);
         kubectl("delete", "etcdbackup/other");
         cluster.delete();
     }
@@ -181,6 +183,15 @@ final class ArchiveScenarioTest extends BackupFixture {
                 folder.resolve(Manifest.NAME),
                 "{\"format\":1,\"clusterId\":\"7\",\"index\":" + (base.last() + SEGMENTS) + "}");
         return base.revision() + SEGMENTS;
+    }
+
+    private static String operatorContainer() {
+        return KUBERNETES
+                .awaitOperator(NAMESPACE)
+                .getStatus()
+                .getContainerStatuses()
+                .get(0)
+                .getContainerID();
     }
 
     private static ManagedCluster running(String name) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The Spring Boot example's StatefulSet, through steps of its README and of the manual, while two callers count through its Service. */
+/** The Spring Boot example's StatefulSet, through the steps of its README and of the manual, while two callers count through its Service. */
 @Tag("long")
 final class SpringScenarioTest {
     @RegisterExtension
@@ -49,60 +49,74 @@ final class SpringScenarioTest {
     private final AtomicInteger refused = new AtomicInteger();
 
     @AfterEach
-    void stopCallersAndSaveLogs(TestInfo test) throws IOException {
+    void stopCallersAndPods(TestInfo test) throws IOException {
         callers.shutdownNow();
         String name = test.getTestMethod().orElseThrow().getName();
         Files.writeString(Programs.log(name + "-events"), kubectl("get", "events"));
         for (Pod pod : pods()) {
             Files.writeString(Programs.log(name + "-" + pod.getMetadata().getName()), KUBERNETES.log(pod, "counter"));
         }
+        KUBERNETES.kubectl("delete", "namespace", NAMESPACE, "--timeout=6m");
     }
 
     @Test
-    void theCounterStaysExactThroughALostVolumeAnUpdateToFiveMembersAndALostQuorum()
+    void theCounterStaysExactThroughALostVolumeAnUpdateScalingAndALostQuorum()
             throws IOException, InterruptedException {
         String service = start();
-        Map<String, String> founders = loseAVolume();
 
-        growAsTheManualSays();
-        Map<String, String> voters = voters(5);
-        assertThat(voters).containsAllEntriesOf(founders);
-
+        Map<String, String> voters = loseAVolume();
+        update();
+        assertThat(voters()).isEqualTo(voters);
+        scale(5);
+        assertThat(voters()).isEqualTo(voters);
+        for (Pod pod : pods()) {
+            numbers.add(next(pod.getStatus().getPodIP()));
+        }
+        scale(3);
         loseTheQuorum();
-        assertThat(voters(5)).isEqualTo(voters);
+        assertThat(voters()).isEqualTo(voters);
         assertExact(service);
     }
 
-    /** The commands add two pods as clients, and then update all pods in turn. */
-    private void growAsTheManualSays() throws IOException {
-        String commands = BLOCK.matcher(Files.readString(Path.of("../../distribution/docs/spring-boot.md")))
+    @Test
+    void theManualsCommandsGoToFiveMembersAndBackWithoutAFailedRequest() throws IOException, InterruptedException {
+        String service = start();
+        Map<String, String> founders = voters();
+        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("../../distribution/docs/spring-boot.md")))
                 .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
-        List<String> failed = List.copyOf(failures);
-        int refusals = refused.get();
-        String inNamespace = "kubectl() { timeout 8m kubectl -n " + NAMESPACE + " \"$@\"; }\n";
-        System.out.println(KUBERNETES.run("sh", "-ec", inNamespace + commands));
-        awaitReady(5);
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(blocks).hasSize(2);
+
+        runInNamespace(blocks.get(0));
+        assertThat(voters(5)).containsAllEntriesOf(founders);
         awaitCounting("growing");
-        assertThat(failures).containsExactlyElementsOf(failed);
-        assertThat(refused).hasValue(refusals);
+
+        runInNamespace(blocks.get(1));
+        assertThat(voters()).isEqualTo(founders);
+        awaitReady(3);
+        awaitCounting("shrinking");
+        assertThat(kubectl("get", "pvc", "-o", "name").lines()).hasSize(3);
+
+        assertExact(service);
+        assertThat(failures).isEmpty();
+        assertThat(refused).hasValue(0);
+    }
+
+    private static void runInNamespace(String script) {
+        String inNamespace = "kubectl() { timeout 20m kubectl -n " + NAMESPACE + " \"$@\"; }\n";
+        System.out.println(KUBERNETES.run("sh", "-ec", inNamespace + script));
     }
 
     /** Starts the StatefulSet and the callers, and returns the address of the Service. */
     private String start() throws IOException {
         Node.importImage(System.getenv("COUNTER_IMAGE"));
         KUBERNETES.createNamespace(NAMESPACE);
-        // The second compiler would take the node's processors from the JVMs that start. With a short DNS cache, an
-        // update need not wait long.
+        // The second compiler would take the node's processors from the JVMs that start.
         KUBERNETES.apply(
                 NAMESPACE,
                 Files.readString(Path.of("../../distribution/examples/spring-boot/kubernetes.yaml"))
-                        .replace(
-                                "-Xmx",
-                                "-XX:TieredStopAtLevel=1 -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 -Xmx")
-                        .replace("minReadySeconds: 30", "minReadySeconds: 3"));
+                        .replace("-Xmx", "-XX:TieredStopAtLevel=1 -Xmx"));
         awaitReady(3);
         String service = kubectl("get", "service/counter", "-o", "jsonpath={.spec.clusterIP}");
         for (int i = 0; i < CALLERS; i++) {
@@ -127,14 +141,32 @@ final class SpringScenarioTest {
     }
 
     private Map<String, String> loseAVolume() throws IOException {
-        Map<String, String> before = voters(3);
+        Map<String, String> before = voters();
         kubectl("delete", "pvc/data-counter-0", "pod/counter-0", "--timeout=6m");
         awaitReady(3);
-        Map<String, String> after = voters(3);
+        Map<String, String> after = voters();
         assertThat(after.get("counter-0")).isNotEqualTo(before.remove("counter-0"));
         assertThat(after).containsAllEntriesOf(before);
         awaitCounting("a lost volume");
         return after;
+    }
+
+    private void update() {
+        List<String> old =
+                pods().stream().map(pod -> pod.getMetadata().getUid()).toList();
+        kubectl("rollout", "restart", "statefulset/counter");
+        for (int updated = 1; updated <= 3; updated++) {
+            int expected = updated;
+            eventually(expected + " updated pods").until(() -> {
+                List<Pod> ready = readyPods();
+                assertThat(ready.size()).as("ready members during the update").isGreaterThanOrEqualTo(2);
+                return ready.stream()
+                                .filter(pod -> !old.contains(pod.getMetadata().getUid()))
+                                .count()
+                        >= expected;
+            });
+        }
+        awaitCounting("an update");
     }
 
     private void scale(int replicas) {
@@ -143,12 +175,11 @@ final class SpringScenarioTest {
         awaitCounting("scaling to " + replicas);
     }
 
-    /** Three of the five members are a quorum. */
     private void loseTheQuorum() {
-        kubectl("scale", "statefulset/counter", "--replicas=2");
-        eventually("two pods that are not ready")
+        kubectl("scale", "statefulset/counter", "--replicas=1");
+        eventually("one pod that is not ready")
                 .during(OUTAGE)
-                .until(() -> pods().size() == 2 && readyPods().isEmpty());
+                .until(() -> pods().size() == 1 && readyPods().isEmpty());
         scale(3);
     }
 
@@ -179,6 +210,10 @@ final class SpringScenarioTest {
 
     private static String url(String host) {
         return "http://" + host + ":8080/counter";
+    }
+
+    private static Map<String, String> voters() throws IOException {
+        return voters(3);
     }
 
     /** Returns the members' IDs by their names, and asserts that these are the first pods and that all vote. */
