@@ -21,7 +21,7 @@ public final class RevisionRaise {
 
     private RevisionRaise() {}
 
-    /** @param restored the store's revision, which {@code raised} must exceed */
+    /** Returns the entry that takes a store from the revision {@code restored} to a higher one. */
     public static InternalRaftRequest.Builder entry(long restored, long raised) {
         UnknownFieldSet.Field revisions = UnknownFieldSet.Field.newBuilder()
                 .addVarint(restored)
