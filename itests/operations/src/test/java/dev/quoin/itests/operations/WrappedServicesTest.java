@@ -27,6 +27,7 @@ final class WrappedServicesTest {
 
     private Wrappers wrappers;
     private Cluster cluster;
+    private int wrapped;
 
     @BeforeEach
     void start() throws IOException {
@@ -53,7 +54,7 @@ final class WrappedServicesTest {
 
     private void wrap(CoreService service) throws IOException {
         String name = "com.example.counting";
-        Server member = cluster.member(service.ordinal() % 3);
+        Server member = cluster.member(wrapped++ % 3);
         try (Load load = new Load(cluster.members().toArray(Server[]::new))) {
             load.awaitMore(60);
             member.quoin("bundle", "install", wrappers.jar(name, service, "").toString());
