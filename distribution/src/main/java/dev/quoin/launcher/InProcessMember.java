@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.join.Joining;
 import dev.quoin.common.karaf.FeatureFile.BundleEntry;
 import dev.quoin.launcher.embedded.FurtherBundles;
+import dev.quoin.launcher.embedded.PromiseThreads;
 import dev.quoin.launcher.embedded.SharedActivators;
 import dev.quoin.launcher.embedded.SharedLibraries;
 import dev.quoin.launcher.flags.Launch;
@@ -61,6 +62,7 @@ public final class InProcessMember implements AutoCloseable {
     private final ServerFramework framework;
     private final List<EtcdLog> logs;
     private final SharedActivators activators;
+    private final PromiseThreads promiseThreads = new PromiseThreads();
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
     private final CompletableFuture<Void> voting = new CompletableFuture<>();
     private final Map<String, Map<String, Object>> configurations;
@@ -94,6 +96,7 @@ public final class InProcessMember implements AutoCloseable {
 
     private void prepareFramework(BundleContext context) {
         activators.join(context);
+        context.addBundleListener(promiseThreads);
         Runnable votes = () -> voting.complete(null);
         if (plan.settings().joins() || plan.settings().listsMembers()) {
             offer(Runnable.class.getName(), votes, Map.of(ServiceRoles.PROPERTY, Joining.VOTING));
@@ -326,6 +329,7 @@ public final class InProcessMember implements AutoCloseable {
             throw new IllegalStateException(e.getMessage(), e);
         } finally {
             serving.completeExceptionally(new IllegalStateException("the member was stopped"));
+            promiseThreads.close();
             cache.close();
             logs.forEach(EtcdLog::close);
             activators.leave();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.OwnProviders;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.security.Provider;
@@ -70,8 +71,11 @@ class GuestTest {
 
     @Test
     @Tag("long")
-    void aClosedMemberWithAConsoleLeavesNoThreadAndItsClassesAreUnloaded() throws Exception {
-        EmbeddedMember member = host.member("a").flags("--enable-console").start();
+    void aClosedMemberWithAConsoleAndAWrapperLeavesNoThreadAndItsClassesAreUnloaded() throws Exception {
+        EmbeddedMember member = host.member("a")
+                .flags("--enable-console")
+                .bundles(new OwnProviders(directory).wrapper())
+                .start();
         WeakReference<ClassLoader> loader;
         try (member) {
             await(member.ready());
