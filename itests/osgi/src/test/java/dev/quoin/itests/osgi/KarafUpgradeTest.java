@@ -76,7 +76,7 @@ final class KarafUpgradeTest {
         deploy(NEW_KAR, "new");
         awaitOnly(NEW, MORE);
         assertThat(karaf.shell("quoin:status")).contains("Quoin " + OLD + " is not in use", "rm ", "old.kar");
-        karaf = karaf.startedAgain();
+        startAgainAndAwaitTheFirstScan();
         awaitOnly(NEW, MORE);
         goBackByDeletingTheNewArchive();
 
@@ -87,13 +87,21 @@ final class KarafUpgradeTest {
         stayWhileAnApplicationNamesTheRunningRepository();
     }
 
+    /** The member may serve before File Install has listed the directory, and File Install misses a deletion until then. */
+    private void startAgainAndAwaitTheFirstScan() throws Exception {
+        int start = karaf.log().length();
+        karaf = karaf.startedAgain();
+        KarafContainer.await("the first scan")
+                .until(() -> karaf.log().indexOf("old.kar is already installed", start) >= 0);
+    }
+
     private void goBackByDeletingTheNewArchive() throws IOException {
         Files.delete(file("new"));
         awaitOnly(OLD, MORE);
         assertThat(archives()).containsExactly("old");
     }
 
-    private void finishAnUpgradeThatACrashHasInterrupted() throws IOException {
+    private void finishAnUpgradeThatACrashHasInterrupted() throws Exception {
         int start = karaf.log().length();
         deploy(NEW_KAR, "new");
         Pattern queued = Pattern.compile("(?s)Quoin \\S+ replaces.*Changes to perform");
@@ -101,7 +109,7 @@ final class KarafUpgradeTest {
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> queued.matcher(karaf.log()).find(start));
         ProcessHandle.of(karaf.pid()).orElseThrow().destroyForcibly();
-        karaf = karaf.startedAgain();
+        startAgainAndAwaitTheFirstScan();
         awaitOnly(NEW, MORE);
     }
 
