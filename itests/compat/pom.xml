@@ -18,7 +18,7 @@
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- -Dfull runs the larger counts. -->
+    <!-- -Dfull adds rounds and new seeds. -->
     <full>no</full>
     <!-- For embedded members: room for their compiled code, and the allocator that bin/etcd chooses. -->
     <test.embedded>-XX:ReservedCodeCacheSize=240m -Dio.netty.allocator.type=pooled</test.embedded>

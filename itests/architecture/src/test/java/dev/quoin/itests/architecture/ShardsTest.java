@@ -66,11 +66,12 @@ final class ShardsTest {
     void everyMethodOfAShardExists() throws IOException {
         for (Choice choice : choices()) {
             if (!choice.methods().equals(".*")) {
-                List<String> tests = SourceFile.all("test", path -> choice.names(BuiltBundle.ROOT.resolve(path))).stream()
-                        .flatMap(source -> source.functions().stream())
-                        .filter(SourceFile.Function::isTest)
-                        .map(SourceFile.Function::name)
-                        .toList();
+                List<String> tests =
+                        SourceFile.all("test", path -> choice.names(BuiltBundle.ROOT.resolve(path))).stream()
+                                .flatMap(source -> source.functions().stream())
+                                .filter(SourceFile.Function::isTest)
+                                .map(SourceFile.Function::name)
+                                .toList();
                 assertThat(choice.methods().split("[|]", -1))
                         .as("the methods of " + choice.classes())
                         .allMatch(method -> tests.stream().anyMatch(test -> test.matches(method)));

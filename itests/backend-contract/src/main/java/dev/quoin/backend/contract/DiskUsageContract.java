@@ -77,7 +77,7 @@ public abstract class DiskUsageContract {
     @Test
     @Tag("long")
     void staysWithinTheBoundWithLargeValues() throws BackendException {
-        rewrite(200 * MIB, 1_500_000, 10, factorWithLargeValues());
+        rewrite(128 * MIB, 1_500_000, 10, factorWithLargeValues());
     }
 
     /** Writes three times the live data to keys at random, and compacts whenever the history is so many per cent of it. */

@@ -58,11 +58,15 @@ class LeadershipTransferTest {
         assertThat(ends.get(Kind.QUOIN)).isEqualTo(ends.get(Kind.ETCD)).isEqualTo("told 1, terms 1");
     }
 
-    /** A read that is under way asks the next leader. A write may be lost with a leader, so it may fail. */
+    /** A read that is under way asks the next leader. A write may be lost with a leader, so one of each client may fail at a move. */
     @Test
     void movesOfTheLeadershipFailNoReadAndKeepTheHistoryLinearizable() throws IOException {
         try (Cluster cluster = EmbeddedClusters.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
-            assertThat(refusalsWhileMoving(cluster).keySet()).noneMatch(reason -> reason.startsWith("Get "));
+            Map<String, Long> refusals = refusalsWhileMoving(cluster);
+            assertThat(refusals.keySet()).noneMatch(reason -> reason.startsWith("Get "));
+            assertThat(refusals.values().stream().mapToLong(Long::longValue).sum())
+                    .as("refused writes: %s", refusals)
+                    .isLessThanOrEqualTo(MOVES * Workload.CLIENTS);
         }
     }
 

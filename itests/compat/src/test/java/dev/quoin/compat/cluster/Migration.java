@@ -141,16 +141,15 @@ final class Migration implements Closeable {
         assertThat(cluster.hash()).isNotEmpty();
     }
 
-    /** The load goes on, all members hold the same, and no call was refused unless the leader has changed. */
+    /** The load goes on, all members hold the same, and each new leader has cost each client at most one call. */
     private void ended(String step) throws IOException {
         workload.awaitAcknowledged(PROGRESS);
         requireEqualHashes();
         Cost now = cost();
-        if (now.term() == paid.term()) {
-            assertThat(now.refused())
-                    .as("refused calls after the step '%s', which had one leader: %s", step, workload.reasons())
-                    .isEqualTo(paid.refused());
-        }
+        long leaders = now.term() - paid.term();
+        assertThat(now.refused() - paid.refused())
+                .as("refused calls in the step '%s', which had %d new leaders: %s", step, leaders, workload.reasons())
+                .isLessThanOrEqualTo(Workload.CLIENTS * leaders);
         paid = now;
     }
 

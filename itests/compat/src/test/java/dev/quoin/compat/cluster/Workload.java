@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Concurrent clients on keys of their own, watchers of all keys, and the history of what they were told. */
 final class Workload implements AutoCloseable {
 
-    private static final int CLIENTS = 5;
+    static final int CLIENTS = 5;
     static final int WATCHERS = 3;
     private static final int KEYS = 4;
     private static final long END_SECONDS = 60;

@@ -85,6 +85,21 @@ class MachineHardshipTest {
         cluster.repair(leader);
     }
 
+    /** Equal disks usually fill together. */
+    @Test
+    void allRecoverFromFullDisks() throws IOException {
+        for (Server member : cluster.members()) {
+            troubles.disk(member).fill();
+        }
+        Troubles.growStore(cluster.leader());
+        for (Server member : cluster.members()) {
+            member.kill();
+        }
+        for (Server member : cluster.members()) {
+            cluster.repair(member);
+        }
+    }
+
     @Test
     void aLeaderWhoseDiskBecomesReadOnlyStopsAndTheOthersServe() throws IOException {
         Server leader = cluster.leader();

@@ -32,7 +32,7 @@ final class DeployBadPluginsTest {
     /**
      * One row for each way through the member's code. All kinds of plugins start and stop alike, but each kind has its own guard around
      * a request. A plugin that "hangs" returns when it is interrupted, and one that "blocks" does not. {@code WrongEngineTest} has
-     * every wrong answer of an engine, and {@link ProvidersTest} every fault of a provider.
+     * every wrong answer of an engine, and {@link ProvidersTest} more faults of a provider.
      */
     private static final List<String> ROWS = List.of(
             "lenient",
@@ -59,6 +59,7 @@ final class DeployBadPluginsTest {
             "provider WAL activate throws",
             "provider RAFT start throws",
             "provider WAL open hangs",
+            "provider WAL save hangs",
             "provider WAL loses",
             "provider WAL save exits",
             "filter start blocks",
@@ -157,6 +158,10 @@ final class DeployBadPluginsTest {
         } else if (row.startsWith("provider")) {
             assertThat(victim.quoin("status")).doesNotContain(PROVIDER);
         }
+        if (row.matches(".* (loses|truncates)")) {
+            // The member's caches could hide the loss.
+            victim.restart();
+        }
         assertNothingLost(victim);
     }
 
@@ -169,7 +174,6 @@ final class DeployBadPluginsTest {
         }
     }
 
-    /** Nothing is compacted. So a loss that the member's caches hide is found by a later row that restarts it. */
     private void assertNothingLost(Server victim) throws IOException {
         assertThat(victim.quoin("backend", "list")).containsPattern(engine + " +yes");
         String revision = "--rev=" + revision();

@@ -69,7 +69,8 @@ final class RecoveryProceduresTest {
                 throw new UncheckedIOException(e);
             }
         }
-        return member.alwaysEmbedded()
+        // The survivor of the lost quorum is killed, so that its store is behind its WAL.
+        return (member.name().equals("m1") ? member : member.alwaysEmbedded())
                 .flags("--storage-backend=" + engine, "--snapshot-count=20", "--quota-backend-bytes=2000000");
     }
 
@@ -173,7 +174,9 @@ final class RecoveryProceduresTest {
     }
 
     private void lostQuorumAndImport() throws IOException {
-        cluster.members().forEach(Server::stop);
+        write(cluster.member(0));
+        cluster.member(0).kill();
+        cluster.members().subList(1, 3).forEach(Server::stop);
         Server survivor = cluster.member(0).launch("--force-new-cluster");
         survivor.awaitReady();
         write(survivor);

@@ -27,7 +27,7 @@ public final class Seeds {
         return System.getProperty("seed", "");
     }
 
-    /** The time of one seeded test: {@code -Dseeds.seconds}, which {@code itests/verify} sets. Zero without {@code -Dfull}. */
+    /** The time of one seeded test: {@code -Dseeds.seconds}, which a shard may set. Zero without {@code -Dfull}. */
     public static Duration time() {
         return Duration.ofSeconds(full() ? Long.getLong("seeds.seconds", DEFAULT_SECONDS) : 0);
     }

@@ -177,7 +177,7 @@ public final class Server extends ServingProgram {
         return this;
     }
 
-    /** As {@link #embedded}, but also with {@code -Dfull}, for a test that starts hundreds of members. */
+    /** As {@link #embedded}, but also with {@code -Dfull}, for a long test that needs no process. */
     public Server alwaysEmbedded() {
         embedded = true;
         return this;
