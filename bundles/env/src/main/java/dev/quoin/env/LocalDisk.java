@@ -155,7 +155,8 @@ public class LocalDisk implements Disk {
                 FileChannel to = createOwnerOnly(second)) {
             long at = 0;
             while (at < from.size()) {
-                at += from.transferTo(at, from.size() - at, to);
+                // Java's transferTo first tries a call for sockets on Windows, which fails under Wine.
+                at += to.transferFrom(from, at, from.size() - at);
             }
             if (synced) {
                 to.force(true);

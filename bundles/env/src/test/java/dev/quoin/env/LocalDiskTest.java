@@ -14,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalDiskTest {
@@ -95,6 +98,20 @@ class LocalDiskTest {
         disk.discard(dir.resolve("store"));
 
         assertThat(disk.list(dir)).isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void copiesAFileThatCannotBeLinked() throws IOException {
+        byte[] content = new byte[9 << 20];
+        new Random(1).nextBytes(content);
+        Path onAnotherFileSystem = Files.createTempFile(Path.of("/dev/shm"), "quoin-", null);
+        try {
+            disk.link(Files.write(onAnotherFileSystem, content), dir.resolve("second"));
+        } finally {
+            Files.delete(onAnotherFileSystem);
+        }
+        assertThat(Files.readAllBytes(dir.resolve("second"))).isEqualTo(content);
     }
 
     @Test
