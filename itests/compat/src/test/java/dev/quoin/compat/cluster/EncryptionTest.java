@@ -76,12 +76,9 @@ class EncryptionTest {
         }
     }
 
-    /** The second member is a process, because it is killed. */
+    /** The members are processes, because only {@code bin/etcd} has native cryptography. */
     private void configure(Server member) {
         member.flags(keyFlag(), "--snapshot-count=100", "--strict-reconfig-check=false");
-        if (!member.name().equals("m2")) {
-            member.alwaysEmbedded();
-        }
     }
 
     private void live(Cluster cluster) throws IOException {

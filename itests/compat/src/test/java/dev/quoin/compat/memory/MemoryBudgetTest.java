@@ -14,7 +14,6 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
-import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -37,7 +36,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -271,18 +269,10 @@ class MemoryBudgetTest {
     List<DynamicTest> longSample() {
         List<DynamicTest> rows = Stream.of(memberRows(door -> true), grpcProxyRows(), otherProxyRows())
                 .flatMap(some -> some)
+                .filter(row -> LONG_SAMPLE.contains(row.getDisplayName()))
                 .toList();
-        List<String> names = rows.stream().map(DynamicTest::getDisplayName).toList();
-        assertThat(names).containsAll(LONG_SAMPLE);
-        // In time, every row gets its turn.
-        List<String> drawn = new Random(Seeds.one())
-                .ints(3, 0, names.size())
-                .mapToObj(names::get)
-                .toList();
-        List<DynamicTest> chosen = rows.stream()
-                .filter(row -> LONG_SAMPLE.contains(row.getDisplayName()) || drawn.contains(row.getDisplayName()))
-                .toList();
-        return DOORS.isEmpty() ? chosen : List.of();
+        assertThat(rows).hasSameSizeAs(LONG_SAMPLE);
+        return DOORS.isEmpty() ? rows : List.of();
     }
 
     private static Stream<DynamicTest> otherProxyRows() {

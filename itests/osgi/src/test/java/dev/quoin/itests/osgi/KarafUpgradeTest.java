@@ -236,7 +236,7 @@ final class KarafUpgradeTest {
 
         // Karaf may first report conflicts between the bundles of both releases.
         karaf.attempt(repository(NEW) + "; feature:install quoin-upgrade/" + NEW);
-        awaitOnly(NEW, List.of("quoin-upgrade"));
+        awaitOnly(NEW, List.of());
         karaf.shell("feature:install " + String.join(" ", MORE));
         karaf.attempt(repository(OLD) + "; feature:install --upgrade quoin/" + OLD);
         awaitOnly(OLD, MORE);
