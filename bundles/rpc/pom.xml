@@ -45,6 +45,12 @@
   </dependencies>
 
   <build>
+    <!-- The protobuf plugin would copy these only when it generates code, so a second build would lack them. -->
+    <resources>
+      <resource>
+        <directory>src/main/protobuf</directory>
+      </resource>
+    </resources>
     <plugins>
       <!-- protoc does not remove the classes of a message or file that was deleted. A deletion changes the time of its directory. -->
       <plugin>
@@ -79,6 +85,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protoc>${protobuf.oldest}</protoc>
+          <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
           <plugins>
             <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
