@@ -44,7 +44,9 @@ public final class ClusterLookup {
     public static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
         PeerTransports peers = dependencies.peers();
         if (peers == null) {
-            throw new BootException(why + ", which needs the peer transport; install the bundle dev.quoin.peer");
+            throw new BootException(
+                    why
+                            + ", which needs the peer transport; install the bundle dev.quoin.peer, which the feature cluster has");
         }
         return peers;
     }

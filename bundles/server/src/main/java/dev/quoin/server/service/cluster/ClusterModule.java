@@ -55,7 +55,8 @@ public final class ClusterModule {
                 pipeline.reads(),
                 pipeline.guard(),
                 member.headers(),
-                () -> member.clock().wallMillis() / 1_000);
+                () -> member.clock().wallMillis() / 1_000,
+                member.dependencies().peers() != null);
         peerHandler = new MembersHandler(membership, promotions, member.clusterId());
         transfers = new Transfers(
                 member.loop(),

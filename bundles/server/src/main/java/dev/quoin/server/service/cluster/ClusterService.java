@@ -51,7 +51,9 @@ public final class ClusterService {
     private final Guard guard;
     private final Headers headers;
     private final LongSupplier unixSeconds;
+    private final boolean hasTransport;
 
+    /** @param hasTransport whether this member runs with the peer transport */
     public ClusterService(
             Membership membership,
             Reconfiguration rules,
@@ -60,7 +62,8 @@ public final class ClusterService {
             ReadIndexes reads,
             Guard guard,
             Headers headers,
-            LongSupplier unixSeconds) {
+            LongSupplier unixSeconds,
+            boolean hasTransport) {
         this.membership = membership;
         this.rules = rules;
         this.promotions = promotions;
@@ -69,6 +72,7 @@ public final class ClusterService {
         this.guard = guard;
         this.headers = headers;
         this.unixSeconds = unixSeconds;
+        this.hasTransport = hasTransport;
     }
 
     public void list(MemberListRequest request, Reply<MemberListResponse> reply) {
@@ -88,6 +92,13 @@ public final class ClusterService {
         }
         if (!PeerUrls.valid(request.getPeerURLsList(), membership.clusterVersion())) {
             reply.failed(new MemberException(EtcdError.MEMBER_URLS_INVALID));
+            return;
+        }
+        if (!hasTransport) {
+            // The new member could never reach this one, and this one would refuse its next start.
+            reply.failed(new MemberException(
+                    "etcdserver: this member runs without the peer transport, so no other member could"
+                            + " reach it; start it with the feature cluster"));
             return;
         }
         List<String> urls = request.getPeerURLsList().stream()

@@ -79,7 +79,11 @@ class ClusterServiceTest {
         for (long id = 2; id <= 4; id++) {
             peers.active(id, 1);
         }
-        clusters = new ClusterService(
+        clusters = service(true);
+    }
+
+    private ClusterService service(boolean hasTransport) {
+        return new ClusterService(
                 membership,
                 rules,
                 promotions,
@@ -88,7 +92,8 @@ class ClusterServiceTest {
                         scripted.loop, new AppliedIndex(0), new RequestIds(1, 0), clock, 7_000, new RecordingMeters()),
                 new Guard(() -> learner, CompatibilityLevel.V3_4),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
-                () -> 1_700_000_000L);
+                () -> 1_700_000_000L,
+                hasTransport);
     }
 
     @AfterEach
@@ -109,6 +114,12 @@ class ClusterServiceTest {
         assertThat(answer.response().getMember().getID()).isEqualTo(id);
         assertThat(answer.response().getMembersCount()).isEqualTo(4);
         assertThat(answer.response().getHeader().getRevision()).isZero();
+    }
+
+    @Test
+    void refusesAMemberThatCouldNeverReachThisOne() {
+        clusters = service(false);
+        assertThat(add(true, "http://z:2").failure()).contains("the feature cluster");
     }
 
     @Test
