@@ -13,6 +13,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
+import dev.quoin.server.apply.ReplayedHistory;
 import dev.quoin.server.apply.RequestApplier;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
@@ -125,11 +126,14 @@ final class EtcdServer implements AutoCloseable {
         Integrity.Service service =
                 new Integrity.Service(() -> ready() && apart().isEmpty(), this::fence, this::standApart);
         integrity = new Integrity(options, level, dependencies, checked, headers, paths, service);
-        events = new MemberEvents(observer, headers, state, consensus, services, dependencies.meters());
+        RequestApplier requests = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
+        ReplayedHistory history = new ReplayedHistory(state::store, quota, pipeline.workers()::maintain);
+        Runnable caughtUp = () -> history.caughtUp(requests.lastCompaction());
+        events = new MemberEvents(observer, headers, state, consensus, services, caughtUp, dependencies.meters());
         applier = booted.migrations()
                 .replayAfter(
                         booted.snapshot().index(),
-                        applier(dependencies, booted, txns, slow),
+                        applier(dependencies, booted, requests, slow),
                         state::tree,
                         () -> state.membership().versions().requestSnapshot());
         disk = dependencies.disk();
@@ -413,9 +417,9 @@ final class EtcdServer implements AutoCloseable {
         state.reopenKeyValues(dependencies, new LevelSettings(options, level));
     }
 
-    private EntryApplier applier(MemberDependencies dependencies, Booted booted, TxnApplier txns, SlowRequests slow)
+    private EntryApplier applier(
+            MemberDependencies dependencies, Booted booted, RequestApplier requestApplier, SlowRequests slow)
             throws IOException {
-        RequestApplier requestApplier = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
         EntryApplier.State applied = new EntryApplier.State(
                 state::store,

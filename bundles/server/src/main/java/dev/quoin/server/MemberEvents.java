@@ -31,6 +31,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private final ReplicatedState state;
     private final Consensus consensus;
     private final Services services;
+    private final Runnable caughtUp;
     private final Counter leaderChanges;
     private final ElectionLog elections;
     private final AtomicBoolean removed = new AtomicBoolean();
@@ -81,6 +82,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             ReplicatedState state,
             Consensus consensus,
             Services services,
+            Runnable caughtUp,
             Meters meters) {
         this.observer = observer;
         this.headers = headers;
@@ -88,6 +90,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         this.state = state;
         this.consensus = consensus;
         this.services = services;
+        this.caughtUp = caughtUp;
         this.leaderChanges =
                 meters.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }
@@ -215,6 +218,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     }
 
     private void serve() {
+        caughtUp.run();
         services.kv().caughtUp(services.automatic().isFoundedFromList());
         ready = true;
         services.cluster().monitorVersion();

@@ -13,8 +13,12 @@ public final class MemoryBackends {
     private MemoryBackends() {}
 
     public static ActiveBackend on(Disk disk) {
+        return on(disk, Meters.NONE);
+    }
+
+    public static ActiveBackend on(Disk disk, Meters meters) {
         EngineRegistry offer = new EngineRegistry();
         offer.add(new MemoryFactory());
-        return new ActiveStore(disk, offer, new StoreMeters(Meters.NONE), Batching.of(5, 0), "");
+        return new ActiveStore(disk, offer, new StoreMeters(meters), Batching.of(5, 0), "");
     }
 }

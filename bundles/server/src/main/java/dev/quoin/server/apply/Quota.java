@@ -4,6 +4,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class Quota {
     private static final long LEASE_COST_BYTES = 64;
 
     private volatile long maxBytes;
+    private volatile @Nullable LongSupplier counted;
     private final BooleanSupplier countsNested;
     private final LongSupplier sizeBytes;
     private final @Nullable HeapLimit heapLimit;
@@ -43,6 +45,11 @@ public final class Quota {
     /** Changes the quota. An alarm that was raised before stays until it is disarmed. */
     public void configure(long configuredBytes) {
         maxBytes = inForce(configuredBytes);
+    }
+
+    /** Checks writes against another size, or with null against the usual one again. {@link #usedShare} stays as it is. */
+    void countInstead(@Nullable LongSupplier size) {
+        counted = size;
     }
 
     /** The quota in force in bytes, negative for none. */
@@ -96,7 +103,8 @@ public final class Quota {
 
     private boolean admits(long costBytes) {
         long most = maxBytes;
-        return costBytes == 0 || most < 0 || sizeBytes.getAsLong() + costBytes < most;
+        LongSupplier size = Objects.requireNonNullElse(counted, sizeBytes);
+        return costBytes == 0 || most < 0 || size.getAsLong() + costBytes < most;
     }
 
     private static long cost(PutRequest request) {

@@ -46,8 +46,7 @@ public final class RequestApplier {
     /** Whether a client of this member waits for the entry that is being applied. */
     private boolean awaited;
 
-    /** Completes when the last compaction has deleted its records. */
-    private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
+    private volatile @Nullable CompletableFuture<Void> compaction;
 
     public RequestApplier(Supplier<MvccStore> store, Alarms alarms, Quota quota, Headers headers, TxnApplier txns) {
         this.store = store;
@@ -210,7 +209,13 @@ public final class RequestApplier {
      * then still holds records that the others had deleted by that time.
      */
     private boolean awaitsCompaction() {
-        return !awaited && !compaction.isDone();
+        CompletableFuture<Void> last = compaction;
+        return !awaited && last != null && !last.isDone();
+    }
+
+    /** Returns a stage that completes when the last compaction has deleted its records, or null if none has been applied. */
+    public @Nullable CompletionStage<Void> lastCompaction() {
+        return compaction;
     }
 
     private void refuseWhenFull() throws MemberException {

@@ -43,8 +43,6 @@ final class RecoveryProceduresTest {
             cluster = started;
             victim = cluster.member(2);
             assertWhole();
-            // First, because a new member that replays the log of a full store needs its own defragmentation.
-            lostWal();
             noSpace();
             corruptMember();
             lostBackend();
@@ -54,6 +52,7 @@ final class RecoveryProceduresTest {
                 unreadableBackend();
                 tooOldWal();
             }
+            lostWal();
             failingEngine();
             lostQuorumAndImport();
         }
