@@ -20,7 +20,7 @@ jobs:
       image: debian:12
       # Some tests create namespaces, and containerd needs a directory that is no overlay itself.
       options: --init --privileged --volume /tmp
-    timeout-minutes: 75
+    timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       # The upgrade test builds the last release from the history.

@@ -53,7 +53,7 @@ public final class Updates {
                     Form.FATAL,
                     "a bundle of a chosen feature is missing: " + jar
                             + "; install the distribution again, or remove that feature from etc/features.cfg"
-                            + " or QUOIN_FEATURES");
+                            + " or QUOIN_FEATURES. A custom distribution must be packed again with that feature");
         }
         String prefix = UpdateNames.prefix(jar);
         boolean candidates = unused.stream().anyMatch(file -> name(file).startsWith(prefix));

@@ -42,7 +42,7 @@ final class MemberSocket {
             throw unreachable(file, e);
         }
         throw new CommandException("the member on " + directory(file) + " is not running (stale " + NAME
-                + ")\nStart it, or pass another --data-dir.");
+                + ")\nIf it is starting, try again in a moment. Otherwise start it, or pass another --data-dir.");
     }
 
     /** The path to connect to, which is a short one for a long path. */
