@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class ShardsTest {
     private static final Pattern LONG = Pattern.compile("@Tag\\((value = )?\"long\"\\)");
     private static final String HEADING =
-            "[a-z][a-z0-9-]* ([1-9]|10|-)( (peers|kubernetes|containers|clouds|npm|wine|gradle|lintian))*";
+            "[a-z][a-z0-9-]* ([1-9]|10)( (peers|kubernetes|containers|clouds|npm|wine|gradle|lintian))*";
     private static final String RUN = "  [\\w./,-]+ (long|all) [\\w#*+,!]+( (-D\\S+|etcd=3\\.\\d))*";
 
     /** One of the classes of a line. Its classes and methods are regular expressions. */

@@ -2,12 +2,10 @@ package dev.quoin.compat.hardship;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +26,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MachineHardshipTest {
-    private static final Pattern FULL_DISK = Pattern.compile("(?i)no space|NOSPACE");
 
     private static TroubledCluster cluster;
     private static Troubles troubles;
@@ -96,9 +93,7 @@ class MachineHardshipTest {
         }
         Troubles.growStore(cluster.leader());
         for (Server member : cluster.members()) {
-            Await.until(
-                    member + " to notice its full disk",
-                    () -> FULL_DISK.matcher(member.log()).find());
+            member.awaitLine("the disk is running out of space");
         }
         for (Server member : cluster.members()) {
             member.kill();

@@ -183,7 +183,7 @@ final class MarkedSecretsTest {
         for (String part : List.of("lib", "system")) {
             Files.createSymbolicLink(home.resolve(part), HOME.resolve(part));
         }
-        succeeds(script + " --user=root:PW version");
+        succeeds("QUOIN_SHARE_CLASSES=auto " + script + " --user=root:PW version");
         Await.until("the class cache", () -> {
             try (Stream<Path> files = Files.list(home.resolve("shared"))) {
                 return files.allMatch(file -> file.toString().endsWith(".aot"));

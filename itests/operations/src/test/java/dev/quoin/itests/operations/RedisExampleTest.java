@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
@@ -199,8 +200,11 @@ final class RedisExampleTest {
         for (Map.Entry<String, String> refused : Map.of(
                         "revoked", "revoked", "uninvited", "client certificate authentication failed")
                 .entrySet()) {
-            assertThat(once(refused.getKey(), authority, "GET", "/app/any"))
-                    .containsPattern("^(Error|Could not connect|I/O error)");
+            Output answer = Program.run(command(refused.getKey(), authority, "GET", "/app/any"), "");
+            assertThat(answer.status()).isNotZero();
+            // SIGPIPE ends redis-cli without a message, if the member has closed the connection before the command is
+            // written.
+            assertThat(answer.text()).containsPattern("\\A(Error|Could not connect|I/O error|\\z)");
             member.await(
                     "the reason",
                     () -> member.log()
