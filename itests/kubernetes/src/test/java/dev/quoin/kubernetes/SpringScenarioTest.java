@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +63,7 @@ final class SpringScenarioTest {
     @Test
     void theCounterStaysExactThroughALostVolumeAnUpdateScalingAndALostQuorum()
             throws IOException, InterruptedException {
-        String service = start();
+        String service = start(3);
 
         Map<String, String> voters = loseAVolume();
         update();
@@ -79,25 +80,39 @@ final class SpringScenarioTest {
     }
 
     @Test
-    void theManualsCommandsGoToFiveMembersAndBackWithoutAFailedRequest() throws IOException, InterruptedException {
-        String service = start();
+    void theManualsCommandsGoToFiveMembersWithoutAFailedRequest() throws IOException, InterruptedException {
+        String service = start(3);
         Map<String, String> founders = voters();
+
+        runInNamespace(manualsCommands().getFirst());
+        assertThat(voters(5)).containsAllEntriesOf(founders);
+        awaitCounting("growing");
+        assertExactWithoutAFailure(service);
+    }
+
+    @Test
+    void theManualsCommandsGoBackToThreeMembersWithoutAFailedRequest() throws IOException, InterruptedException {
+        String service = start(5);
+        Map<String, String> five = voters(5);
+
+        runInNamespace(manualsCommands().getLast());
+        assertThat(five).containsAllEntriesOf(voters());
+        awaitReady(3);
+        awaitCounting("shrinking");
+        assertThat(kubectl("get", "pvc", "-o", "name").lines()).hasSize(3);
+        assertExactWithoutAFailure(service);
+    }
+
+    private static List<String> manualsCommands() throws IOException {
         List<String> blocks = BLOCK.matcher(Files.readString(Path.of("../../distribution/docs/spring-boot.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
         assertThat(blocks).hasSize(2);
+        return blocks;
+    }
 
-        runInNamespace(blocks.get(0));
-        assertThat(voters(5)).containsAllEntriesOf(founders);
-        awaitCounting("growing");
-
-        runInNamespace(blocks.get(1));
-        assertThat(voters()).isEqualTo(founders);
-        awaitReady(3);
-        awaitCounting("shrinking");
-        assertThat(kubectl("get", "pvc", "-o", "name").lines()).hasSize(3);
-
+    private void assertExactWithoutAFailure(String service) throws IOException, InterruptedException {
         assertExact(service);
         assertThat(failures).isEmpty();
         assertThat(refused).hasValue(0);
@@ -109,15 +124,20 @@ final class SpringScenarioTest {
     }
 
     /** Starts the StatefulSet and the callers, and returns the address of the Service. */
-    private String start() throws IOException {
+    private String start(int members) throws IOException {
+        String entry = "counter-%1$d=http://counter-%1$d.counter-pods:2380";
+        String fromTheThird =
+                IntStream.range(2, members).mapToObj(entry::formatted).collect(Collectors.joining(","));
         Node.importImage(System.getenv("COUNTER_IMAGE"));
         KUBERNETES.createNamespace(NAMESPACE);
         // The second compiler would take the node's processors from the JVMs that start.
         KUBERNETES.apply(
                 NAMESPACE,
                 Files.readString(Path.of("../../distribution/examples/spring-boot/kubernetes.yaml"))
-                        .replace("-Xmx", "-XX:TieredStopAtLevel=1 -Xmx"));
-        awaitReady(3);
+                        .replace("-Xmx", "-XX:TieredStopAtLevel=1 -Xmx")
+                        .replace("replicas: 3", "replicas: " + members)
+                        .replace(entry.formatted(2), fromTheThird));
+        awaitReady(members);
         String service = kubectl("get", "service/counter", "-o", "jsonpath={.spec.clusterIP}");
         for (int i = 0; i < CALLERS; i++) {
             var unused = callers.scheduleWithFixedDelay(() -> count(service), 0, 300, TimeUnit.MILLISECONDS);
