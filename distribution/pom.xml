@@ -595,6 +595,9 @@
             </goals>
             <configuration>
               <executable>${project.build.directory}/quoin/bin/share-classes</executable>
+              <arguments>
+                <argument>--quick</argument>
+              </arguments>
               <skip>${quoin.share-classes.skip}</skip>
             </configuration>
           </execution>

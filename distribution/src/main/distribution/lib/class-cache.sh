@@ -120,8 +120,8 @@ keep_cache() {
   sync "$1" && mv -f "$1" "$cache" || return 1
   for old in "${cache%-*}-"*; do
     case $old in
-      "$cache") ;;
-      *.aot | *.lock) rm -rf "$old" ;;
+      "$cache" | "$cache.quick") ;;
+      *.aot | *.lock | *.quick) rm -rf "$old" ;;
     esac
   done
 }

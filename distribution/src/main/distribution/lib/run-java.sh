@@ -276,15 +276,32 @@ compiler_options() {
     default -XX:CICompilerCount=4 -XX:ReservedCodeCacheSize=128m
     return
   fi
-  # A third of these threads are the quick compiler's.
-  default -XX:CICompilerCount=12
-  # A method is optimised only after 150,000 calls, or the optimising compiler would take much of the processor time of the first
-  # requests. It needs the profiles that the quick compiler's code collects: without them, it inlines almost nothing.
-  default -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
-    -XX:Tier4BackEdgeThreshold=1200000 -XX:Tier3DelayOn=0
+  # A third of these threads are the quick compiler's. No method starts to collect a profile while others wait to be optimised.
+  # A method gets its profile, whether an empty one or the class cache's, while it is still interpreted.
+  default -XX:CICompilerCount=12 -XX:Tier3DelayOn=0 -XX:Tier0ProfilingStartPercentage=50
   # Without the native provider, only the optimising compiler uses the processor's instructions for AES-GCM.
   early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
   default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"
+}
+
+# profile_options [yes]: says whether the class cache gives the JVM its profiles, or is being trained. The optimising compiler needs
+# profiles, and code that collects them takes twice as long as other code of the quick compiler.
+profile_options() {
+  [ "$compiler" = optimising ] || return 0
+  # Less inlining shortens each compilation.
+  default -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000
+  if [ -n "${1:-}" ]; then
+    # A method of the training collects no profile for its first 15,000 calls, which is this factor times Tier3InvocationThreshold.
+    # It is optimised once its profile has 30,000 calls, and those of the training count. With lower thresholds, or without the
+    # feedback from the compiler's queue, the optimising compiler would take much of the processor time of the start.
+    default -XX:Tier2ProfileDelayFactor=60 -XX:Tier4LoadFeedback=1 -XX:Tier4InvocationThreshold=30000 \
+      -XX:Tier4MinInvocationThreshold=7500 -XX:Tier4CompileThreshold=240000 -XX:Tier4BackEdgeThreshold=240000
+  else
+    # Only the interpreter collects profiles, so the optimised code gains less, and comes only after 150,000 calls.
+    default -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls \
+      -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
+      -XX:Tier4BackEdgeThreshold=1200000
+  fi
 }
 
 # may_ignore_interrupts: fails if Linux says that this process does not ignore SIGINT, which is the second bit of the mask.

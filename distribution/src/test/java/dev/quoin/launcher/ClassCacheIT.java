@@ -148,6 +148,24 @@ class ClassCacheIT {
     }
 
     @Test
+    void onlyAFullTrainingCountsAsHavingProfiles() throws Exception {
+        Map<String, String> optimising = Map.of("QUOIN_COMPILER", "optimising");
+        String withProfiles = "-XX:Tier2ProfileDelayFactor=";
+        String withoutProfiles = "-XX:-C1ProfileBranches";
+        assertThat(options(optimising)).contains(withoutProfiles).doesNotContain(withProfiles);
+
+        share(Map.of(), "--quick");
+        share(Map.of(), "--quick");
+        assertThat(trainings()).hasSize(1);
+        assertThat(options(optimising)).contains("AOTCache", withoutProfiles).doesNotContain(withProfiles);
+
+        share(Map.of(), "--if-missing");
+        share(Map.of(), "--quick");
+        assertThat(trainings()).hasSize(2);
+        assertThat(options(optimising)).contains("AOTCache", withProfiles).doesNotContain(withoutProfiles);
+    }
+
+    @Test
     void aCacheBelongsToOneJvmAndOneSetOfJars() throws Exception {
         share(Map.of());
         share(Map.of(), "--if-missing");

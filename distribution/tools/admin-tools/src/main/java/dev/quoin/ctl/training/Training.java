@@ -23,15 +23,25 @@ public final class Training {
     private static final String RECORD_AOT =
             "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=" + RECORDED;
 
+    /**
+     * An optimised method no longer adds to its profile, so it would know only the first kinds of request. Its record would also name
+     * the classes that its compilation saw, and a member that does not initialize them all, such as those of TLS, could not use it.
+     */
+    private static final String PROFILE_THROUGHOUT = " -XX:Tier4InvocationThreshold=1000000000"
+            + " -XX:Tier4MinInvocationThreshold=1000000000 -XX:Tier4BackEdgeThreshold=1000000000";
+
     private Training() {}
 
-    /** Takes an empty directory, the ahead-of-time cache to write, the features, and the number of members. */
+    /** Takes {@code full} or {@code quick}, an empty directory, the ahead-of-time cache to write, the features, and the number of members. */
     public static void main(String[] arguments) throws InterruptedException {
-        Path work = Path.of(arguments[0]).toAbsolutePath();
+        Path work = Path.of(arguments[1]).toAbsolutePath();
         try {
             Path server = Path.of(System.getProperty("quoin.home"), "bin", "etcd");
-            train(work, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
-            keep(work.resolve(RECORDED), Path.of(arguments[1]));
+            train(
+                    work,
+                    arguments[0].equals("full"),
+                    TrainingMember.cluster(server, work, arguments[3], Integer.parseInt(arguments[4])));
+            keep(work.resolve(RECORDED), Path.of(arguments[2]));
         } catch (IOException | GeneralSecurityException e) {
             System.err.println("share-classes: " + FailureText.of(e));
             System.exit(1);
@@ -39,7 +49,7 @@ public final class Training {
         System.exit(0);
     }
 
-    private static void train(Path work, List<TrainingMember> members)
+    private static void train(Path work, boolean full, List<TrainingMember> members)
             throws IOException, InterruptedException, GeneralSecurityException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(TrainingMember::kill)));
         SelfSigned.rsa(List.of("127.0.0.1"), 1, Instant.now().minus(Duration.ofDays(1)))
@@ -49,13 +59,13 @@ public final class Training {
             member.start(TrainingMember.SHORT_LIVED);
         }
         recorded.awaitReady(members);
-        TrainingRequests.send(work, recorded.clientUrl(), 1);
+        TrainingLoad load = new TrainingLoad(work, full);
+        load.prepare(recorded);
         recorded.kill();
 
-        recorded.start(RECORD_AOT);
+        recorded.start(RECORD_AOT + PROFILE_THROUGHOUT);
         recorded.awaitReady(members);
-        // An ahead-of-time cache also records which methods are hot.
-        TrainingRequests.send(work, recorded.clientUrl(), 200);
+        load.send(members);
         recorded.stop();
         if (!Files.exists(work.resolve(RECORDED))) {
             throw new IOException("this JVM wrote no class cache:\n" + recorded.lastLines());

@@ -62,6 +62,10 @@ final class TrainingMember {
                     "--listen-peer-urls=" + urls.get(size + i),
                     "--initial-advertise-peer-urls=" + urls.get(size + i),
                     "--initial-cluster=" + String.join(",", peers),
+                    // A custom distribution may lack the v2 API, and would then refuse to start.
+                    "--enable-v2=" + !features.isEmpty(),
+                    // The training does not wait for the five seconds after which a member counts as connected.
+                    "--strict-reconfig-check=false",
                     "--auto-tls",
                     "--client-cert-auth",
                     "--trusted-ca-file=" + CERTIFICATE,
