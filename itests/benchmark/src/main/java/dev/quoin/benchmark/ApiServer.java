@@ -15,6 +15,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +33,7 @@ final class ApiServer implements AutoCloseable {
     private static final long REST_MILLIS = 3_000;
 
     private static final int WRITERS = 32;
+    private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final String DATA = "x".repeat(1_000);
 
     private final Program process;
@@ -67,6 +69,8 @@ final class ApiServer implements AutoCloseable {
                 "--endpoint-reconciler-type=none",
                 "--service-cluster-ip-range=127.96.0.0/16",
                 "--authorization-mode=RBAC",
+                // No controller runs that would create the default service account.
+                "--disable-admission-plugins=ServiceAccount",
                 "--token-auth-file=" + tokens,
                 "--service-account-issuer=https://localhost",
                 "--service-account-key-file=" + files.key(),
@@ -101,17 +105,32 @@ final class ApiServer implements AutoCloseable {
         return (System.nanoTime() - begun) / 1e9;
     }
 
-    /** Creates ConfigMaps of 1 kB, from several clients at once. */
-    double secondsToCreate(int objects) throws IOException, InterruptedException {
-        List<Callable<String>> writes = new ArrayList<>();
-        for (int i = 0; i < objects; i++) {
-            String body = "{\"metadata\":{\"name\":\"object-" + i + "\"},\"data\":{\"k\":\"" + DATA + "\"}}";
-            writes.add(() -> send(creation(body)));
+    /** Creates ConfigMaps of 1 kB. */
+    double creationsPerSecond(int objects) throws IOException, InterruptedException {
+        String run = UUID.randomUUID().toString();
+        String body = "{\"metadata\":{\"name\":\"%s-%d\"},\"data\":{\"k\":\"%s\"}}";
+        return objects / inParallel(objects, number -> send("POST", CONFIG_MAPS, body.formatted(run, number, DATA)));
+    }
+
+    @FunctionalInterface
+    interface Task {
+        void run(int number) throws IOException, InterruptedException;
+    }
+
+    /** Runs a task so many times, from several clients at once, and returns the seconds that all took. */
+    double inParallel(int times, Task task) throws IOException, InterruptedException {
+        List<Callable<Integer>> writes = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            int number = i;
+            writes.add(() -> {
+                task.run(number);
+                return number;
+            });
         }
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
         try {
             long begun = System.nanoTime();
-            for (Future<String> written : writers.invokeAll(writes)) {
+            for (Future<Integer> written : writers.invokeAll(writes)) {
                 written.get();
             }
             return (System.nanoTime() - begun) / 1e9;
@@ -122,25 +141,25 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    private String send(HttpRequest request) throws IOException, InterruptedException {
+    void send(String method, String path, String body) throws IOException, InterruptedException {
+        HttpRequest request = request(method, path, body);
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {
             throw new IOException("kube-apiserver refused " + request + ": " + response.body());
         }
-        return response.body();
     }
 
-    private HttpRequest creation(String body) {
-        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/api/v1/namespaces/default/configmaps"))
+    private HttpRequest request(String method, String path, String body) {
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                 .header("Authorization", "Bearer test")
-                .header("Content-Type", "application/json")
+                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
                 .timeout(WRITE_MAX)
-                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
     }
 
     private void write() {
-        HttpRequest request = creation(CONFIG_MAP);
+        HttpRequest request = request("POST", CONFIG_MAPS, CONFIG_MAP);
         Callable<String> attempt = () -> {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();

@@ -60,8 +60,8 @@ final class ClientRows {
                 for (int size : List.of(row.small(), row.large())) {
                     Workload load = loads.prepare(row, size, client);
                     if (size == row.small()) {
-                        rows.warmUp(() -> load.run(jetcd));
-                        rows.warmUp(() -> load.run(ours));
+                        rows.warmUpClient(() -> load.run(jetcd));
+                        rows.warmUpClient(() -> load.run(ours));
                     }
                     rows.measure(row, size, () -> load.run(jetcd), () -> load.run(ours));
                 }

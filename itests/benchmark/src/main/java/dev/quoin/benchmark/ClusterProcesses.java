@@ -11,6 +11,7 @@ import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A {@link Cluster} of three members of one subject, measured from outside. */
-final class ClusterProcesses implements AutoCloseable {
+final class ClusterProcesses implements Closeable {
 
     static final int MEMBERS = 3;
 
@@ -60,6 +61,7 @@ final class ClusterProcesses implements AutoCloseable {
         return linked;
     }
 
+    /** Starts the members, and brings them to the subject's age. */
     void start() throws IOException {
         for (ServerProcess member : members) {
             member.launch();
@@ -67,6 +69,7 @@ final class ClusterProcesses implements AutoCloseable {
         for (ServerProcess member : members) {
             member.awaitReady();
         }
+        MixedLoad.age(members);
     }
 
     /** Adds a learner that does not run yet to a {@link #linked} cluster, behind links of this bandwidth. */

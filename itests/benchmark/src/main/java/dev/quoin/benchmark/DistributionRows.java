@@ -54,7 +54,7 @@ final class DistributionRows {
 
         // Otherwise a class cache would be written in the background, and slow down the starts.
         List<String> command = List.of("env", "QUOIN_SHARE_CLASSES=use", home + "/bin/etcd");
-        Subject subject = new Subject(Server.Kind.QUOIN, command, List.of());
+        Subject subject = new Subject(Server.Kind.QUOIN, command, List.of(), List.of(), 0);
         double[] seconds = new double[options.rounds];
         double[] mebibytes = new double[options.rounds];
         for (int round = 0; round < options.rounds; round++) {

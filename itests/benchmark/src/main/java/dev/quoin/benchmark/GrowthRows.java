@@ -32,13 +32,13 @@ final class GrowthRows {
         }
     }
 
-    /** Returns the medians at both sizes. Quoin first runs the larger uncounted, since compiling would hide the growth. */
+    /** Returns the medians at both sizes. A hot Quoin first runs the larger uncounted, since compiling hides the growth. */
     private double[] measure(Subject subject, int n, Job job) throws IOException, InterruptedException {
         double[][] seconds = new double[2][options.rounds];
         // The time-out of requests follows that of elections. On a busy machine etcd's deletion exceeds the usual 7 s.
         Subject patient = subject.with("--election-timeout=50000");
         try (ServerProcess server = ServerProcess.start(patient, options.serverCpus, false)) {
-            if (subject.equals(pair.quoin())) {
+            if (subject.equals(pair.quoin()) && options.warmUps(1) > 0) {
                 once(server, 10 * n, job);
             }
             for (int round = 0; round < options.rounds; round++) {

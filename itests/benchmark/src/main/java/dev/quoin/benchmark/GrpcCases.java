@@ -134,7 +134,7 @@ final class GrpcCases {
                                         "",
                                         options.width(CONNECTIONS),
                                         options.width(CLIENTS),
-                                        options.scaled(15_000),
+                                        requests(15_000),
                                         new Requests(0, Requests.KEYS, size).puts(),
                                         null)
                                 .run(to)),
@@ -152,12 +152,17 @@ final class GrpcCases {
         return _ -> request;
     }
 
+    /** The counts of the cases are a new server's, and take about a second. An older server gets enough to be beyond the noise. */
+    private long requests(long count) {
+        return options.requests(options.age == Age.NEW ? count : 3 * count);
+    }
+
     private LoadTool loadTool() {
         return new LoadTool(requireNonNull(options.loadTool));
     }
 
     private Figures tool(ServerProcess server, String load, int clients, long count) throws IOException {
-        long total = options.scaled(count);
+        long total = requests(count);
         return loadTool().send(server, load + clients(clients) + " --total=" + total, "Summary", total);
     }
 
@@ -203,7 +208,7 @@ final class GrpcCases {
     }
 
     private Figures events(ServerProcess server, int streams, int each, int keys, long puts) throws IOException {
-        long total = options.scaled(puts);
+        long total = requests(puts);
         return loadTool()
                 .send(
                         server,
@@ -223,14 +228,14 @@ final class GrpcCases {
                         "",
                         options.width(Math.min(clients, CONNECTIONS)),
                         options.width(clients),
-                        options.scaled(count),
+                        requests(count),
                         source,
                         !options.smoke)
                 .run(server);
     }
 
     private Figures deletions(ServerProcess server, int keys) throws IOException {
-        long ranges = options.scaled(40_000 / keys);
+        long ranges = requests(40_000 / keys);
         try (Connections to = new Connections(server, 1)) {
             for (long range = 0; range < ranges; range++) {
                 fill(to, "deleted/" + range + "/", keys, 8);

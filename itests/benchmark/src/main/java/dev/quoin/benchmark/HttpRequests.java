@@ -41,7 +41,7 @@ record HttpRequests(
     static HttpRequests of(String name, Kind kind, int valueBytes, int connections, long count) {
         long keys = Math.min(KEYS, count);
         String value = "v".repeat(valueBytes);
-        String field = ",\"value\":\"" + base64(value) + "\"";
+        String field = valueField(value);
         LongFunction<String> set = number -> V2Connections.write("PUT", "k" + number % keys, value);
         LongFunction<String> put = number -> json("put", number % keys, field);
         LongFunction<String> source =
@@ -56,7 +56,15 @@ record HttpRequests(
                 name, connections, count, source, kind == Kind.V2_GET ? set : kind == Kind.JSON_GET ? put : null);
     }
 
-    private static String json(String method, long key, String fields) {
+    static String jsonPut(long key, String value) {
+        return json("put", key, valueField(value));
+    }
+
+    private static String valueField(String value) {
+        return ",\"value\":\"" + base64(value) + "\"";
+    }
+
+    static String json(String method, long key, String fields) {
         String body = "{\"key\":\"" + base64("json/" + key) + "\"" + fields + "}";
         return "POST /v3/kv/" + method + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + body.length() + "\r\n\r\n"
                 + body;
@@ -76,6 +84,11 @@ record HttpRequests(
         double cpuBefore = server.cpuSeconds();
         double seconds = load(server, count, source, latencies);
         return Figures.of(count, seconds, server.settledCpuSeconds() - cpuBefore, latencies);
+    }
+
+    /** Sends the requests without measuring them. */
+    void send(ServerProcess server) throws InterruptedException {
+        load(server, count, source, new ConcurrentHistogram(3));
     }
 
     private double load(ServerProcess server, long requests, LongFunction<String> from, Histogram latencies)

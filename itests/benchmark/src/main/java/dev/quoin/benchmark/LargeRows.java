@@ -29,13 +29,12 @@ final class LargeRows {
         try (ServerProcess a = ServerProcess.start(pair.etcd(), options.serverCpus, false);
                 ServerProcess b = ServerProcess.start(pair.quoin(), options.serverCpus, false)) {
             for (ServerProcess server : List.of(a, b)) {
-                pair.warmUp(server);
+                pair.writeKeys(server);
                 fill(server, large, 100);
                 fill(server, huge, 4);
             }
             pair.compare(
                     List.of(
-                            // First: a few lists would not be enough to get the store's read path compiled.
                             pair.unary("random range of 10 kB", 10, 100, 60_000, large.existing()),
                             pair.unary("list of 100 MB", 1, 1, 8, large.lists(options.unscaled(LISTED_KEYS, 30))),
                             pair.unary("random range of 1 MB", 1, 4, 1_000, huge.existing()),

@@ -16,6 +16,7 @@ public final class Main {
 
     /** The groups whose servers always share both processors with the driver. */
     private static final Set<String> ON_BOTH_CPUS = Set.of(
+            "--first-million",
             "--production",
             "--wide",
             "--light",
@@ -23,15 +24,21 @@ public final class Main {
             "--distributions",
             "--store",
             "--objects",
-            "--ordinary",
+            "--paced",
             "--soak",
             "--recipes",
             "--encryption",
             "--catch-up");
 
+    /** The groups that are about a server's life from its start. */
+    private static final Set<String> FROM_THE_START =
+            Set.of("--first-million", "--starts", "--distributions", "--soak");
+
     private static final List<String> README_ROWS = List.of(
-            ProductionRows.ALL_PUTS,
-            ProductionRows.LAST_LATENCY,
+            FirstMillionRows.FIRST_PUTS,
+            FirstMillionRows.ORDINARY_PUTS,
+            FirstMillionRows.LAST_PUTS,
+            FirstMillionRows.LAST_LATENCY,
             ProductionRows.LONE_PUT,
             StartRows.READY,
             OrdinaryRows.LIGHT_CPU,
@@ -58,42 +65,50 @@ public final class Main {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-        Pair pair = Pair.of(options, options.etcd);
         long begun = System.nanoTime();
-        System.out.println(conditions(pair));
+        System.out.println(conditions(Pair.of(options, options.etcd)));
         for (String group : options.groups) {
-            String cpus = ON_BOTH_CPUS.contains(group) ? Options.BOTH_CPUS : options.serverCpus;
-            int rounds = group.equals("--production") ? options.productionRounds : options.rounds;
-            Report.heading(
-                    group + ": servers on processors " + cpus + ", " + rounds + " rounds, scale " + options.scale);
-            switch (group) {
-                case "--production" -> new ProductionRows(pair).run();
-                case "--member" -> new MemberRows(pair).run();
-                case "--large" -> new LargeRows(pair).largeValues();
-                case "--store" -> StoreRows.run(pair);
-                case "--objects" -> ObjectRows.run(pair);
-                case "--ordinary" -> new OrdinaryRows(pair).run();
-                case "--soak" -> new SoakRows(pair).run();
-                case "--light" -> new OrdinaryRows(pair).runLight();
-                case "--distributions" -> new DistributionRows(pair).run();
-                case "--million" -> new LargeRows(pair).manyKeys();
-                case "--growth" -> new GrowthRows(pair).run();
-                case "--swaps" -> new SwapRows(pair).run();
-                case "--rollout" -> new RolloutRows(pair).run();
-                case "--limits" -> new LimitRows(pair).run();
-                case "--encryption" -> EncryptionRows.run(pair);
-                case "--recipes" -> new RecipeRows(pair).run();
-                case "--starts" -> new StartRows(pair).run();
-                case "--cluster" -> new ClusterRows(pair).run();
-                case "--catch-up" -> new CatchUpRows(pair).run();
-                case "--archive" -> new ArchiveRows(pair).run();
-                case "--wide" -> WideRows.run(pair);
-                default -> throw new IllegalArgumentException(group);
+            for (Age age : FROM_THE_START.contains(group) ? List.of(Age.NEW) : options.ages) {
+                options.age = age;
+                String cpus = ON_BOTH_CPUS.contains(group) ? Options.BOTH_CPUS : options.serverCpus;
+                int rounds = group.matches("--first-million|--production") ? options.productionRounds : options.rounds;
+                Report.heading(group + ", " + age + ": servers on processors " + cpus + ", " + rounds
+                        + " rounds, scale " + options.scale);
+                Report.keepForSummary(FROM_THE_START.contains(group) || age == Age.ORDINARY);
+                run(group, Pair.of(options, options.etcd));
             }
         }
         Report.summary("The README's table", README_ROWS);
         System.out.println("\nbenchmark finished in "
                 + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s");
+    }
+
+    private static void run(String group, Pair pair) throws IOException, InterruptedException {
+        switch (group) {
+            case "--first-million" -> new FirstMillionRows(pair).run();
+            case "--production" -> new ProductionRows(pair).run();
+            case "--member" -> new MemberRows(pair).run();
+            case "--large" -> new LargeRows(pair).largeValues();
+            case "--store" -> StoreRows.run(pair);
+            case "--objects" -> ObjectRows.run(pair);
+            case "--paced" -> new OrdinaryRows(pair).run();
+            case "--soak" -> new SoakRows(pair).run();
+            case "--light" -> new OrdinaryRows(pair).runLight();
+            case "--distributions" -> new DistributionRows(pair).run();
+            case "--million" -> new LargeRows(pair).manyKeys();
+            case "--growth" -> new GrowthRows(pair).run();
+            case "--swaps" -> new SwapRows(pair).run();
+            case "--rollout" -> new RolloutRows(pair).run();
+            case "--limits" -> new LimitRows(pair).run();
+            case "--encryption" -> EncryptionRows.run(pair);
+            case "--recipes" -> new RecipeRows(pair).run();
+            case "--starts" -> new StartRows(pair).run();
+            case "--cluster" -> new ClusterRows(pair).run();
+            case "--catch-up" -> new CatchUpRows(pair).run();
+            case "--archive" -> new ArchiveRows(pair).run();
+            case "--wide" -> WideRows.run(pair);
+            default -> throw new IllegalArgumentException(group);
+        }
     }
 
     /** What the manual must say about a run. */
@@ -104,7 +119,7 @@ public final class Main {
                 .map(line -> line.replaceFirst(".*(Quoin \\S+).*", "$1"))
                 .collect(joining(" "));
         return "etcd " + pair.version() + "; " + quoin + "; Java " + Runtime.version() + "; "
-                + Runtime.getRuntime().availableProcessors() + " processors; the driver of --production is "
+                + Runtime.getRuntime().availableProcessors() + " processors; the driver of three members is "
                 + (pair.options().loadTool == null ? "the benchmark's own" : "etcd's load tool");
     }
 }

@@ -62,7 +62,7 @@ final class MemberRows {
                 name,
                 options.width(connections),
                 options.width(10 * connections),
-                options.scaled(count),
+                options.requests(count),
                 source,
                 storm.isEmpty() ? null : storm);
     }
@@ -70,7 +70,7 @@ final class MemberRows {
     private List<Operation> streamsAndJson() {
         int hundred = options.width(100);
         return List.of(
-                new KeepAlives("lease keep-alive 100/1000", hundred, options.width(1000), options.scaled(150_000)),
+                new KeepAlives("lease keep-alive 100/1000", hundred, options.width(1000), options.requests(150_000)),
                 new FanOut("watch 1 → 1,000", options.width(10), options.width(1_000), (int) options.scaled(1_000)),
                 new FanOut("watch 1 → 10,000", hundred, options.width(10_000), (int) options.scaled(150)),
                 http("JSON gateway put", HttpRequests.Kind.JSON_PUT, 40_000),
@@ -79,6 +79,6 @@ final class MemberRows {
 
     private Operation http(String name, HttpRequests.Kind kind, long count) {
         return HttpRequests.of(
-                name + " 100/100", kind, Requests.VALUE_BYTES, options.width(100), options.scaled(count));
+                name + " 100/100", kind, Requests.VALUE_BYTES, options.width(100), options.requests(count));
     }
 }

@@ -3,7 +3,7 @@ package dev.quoin.benchmark;
 import java.io.IOException;
 import java.util.List;
 
-/** Writes values of the sizes that Kubernetes objects have to three new members with mutual TLS, through all of them. */
+/** Writes values of the sizes that Kubernetes objects have to three members with mutual TLS, through all of them. */
 final class ObjectRows {
     private static final List<String> NAMES = List.of(
             "300 clients: transactions of 4 kB a second",
@@ -21,11 +21,10 @@ final class ObjectRows {
         try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true);
                 Connections to = new Connections(cluster.members(), options.width(30))) {
             int clients = options.width(300);
-            cluster.run(new Load(to.channels(), clients, new Requests(Requests.KEYS).puts()), options.scaled(100_000));
             Cost transactions = Cost.of(
                     cluster,
                     new Load(to.channels(), clients, new Requests(0, 10_000, 4_000).txns()),
-                    options.scaled(20_000));
+                    options.requests(20_000));
             Cost puts = Cost.of(
                     cluster,
                     new Load(to.channels(), options.width(8), new Requests(0, 1_000, 100_000).puts()),

@@ -8,6 +8,6 @@ interface Operation {
     /** What the table calls it. */
     String name();
 
-    /** Runs it once against a server that is warm. */
+    /** Runs it once against a server. */
     Figures run(ServerProcess server) throws IOException, InterruptedException;
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the command line says. */
@@ -14,6 +15,11 @@ final class Options {
     private static final int SMOKE_CLIENTS_MAX = 6;
 
     final List<String> groups = new ArrayList<>();
+    List<Age> ages = List.of(Age.values());
+
+    /** The age of the rows that are being measured. */
+    Age age = Age.NEW;
+
     int rounds = 3;
     int productionRounds = 1;
     double scale = 1;
@@ -64,7 +70,8 @@ final class Options {
                         "--objects",
                         "--light",
                         "--distributions",
-                        "--ordinary",
+                        "--first-million",
+                        "--paced",
                         "--soak",
                         "--limits",
                         "--encryption",
@@ -74,6 +81,7 @@ final class Options {
                         "--rollout",
                         "--million" -> options.groups.add(arg);
                 case "--etcd" -> options.etcd = Path.of(value).toAbsolutePath();
+                case "--ages" -> options.ages = ages(value);
                 case "--chart" -> options.chart = Path.of(value);
                 case "--keys" -> options.storeKeys = Long.parseLong(value);
                 case "--value-bytes" -> options.storeValueBytes = Integer.parseInt(value);
@@ -98,6 +106,7 @@ final class Options {
                     options.rounds = 1;
                     options.scale = 0.0005;
                     options.smoke = true;
+                    options.ages = List.of(Age.ORDINARY);
                     options.leaderKills = 1;
                     options.serverCpus = BOTH_CPUS;
                 }
@@ -108,9 +117,21 @@ final class Options {
             }
         }
         if (options.groups.isEmpty()) {
-            options.groups.addAll(List.of("--production", "--light", "--starts", "--distributions"));
+            options.groups.addAll(List.of("--first-million", "--production", "--light", "--starts", "--distributions"));
         }
         return options;
+    }
+
+    private static List<Age> ages(String names) {
+        List<String> given = List.of(names.split(",", -1));
+        List<Age> known = Stream.of(Age.values())
+                .filter(age -> given.contains(age.toString()))
+                .toList();
+        if (known.size() != given.size()) {
+            System.err.println("benchmark: --ages is \"" + names + "\": give some of new,ordinary,hot");
+            System.exit(2);
+        }
+        return known;
     }
 
     /** Whether a row is asked for. */
@@ -120,6 +141,16 @@ final class Options {
 
     long scaled(long count) {
         return Math.max(1, Math.round(count * scale));
+    }
+
+    /** The number of requests in a row. */
+    long requests(long count) {
+        return scaled(age == Age.NEW ? Math.min(count, Age.FIRST_REQUESTS) : count);
+    }
+
+    /** How often a load runs uncounted before its row. That is only done for a hot server. */
+    int warmUps(int runs) {
+        return age == Age.HOT && !smoke ? runs : 0;
     }
 
     /** A count that only a smoke run lowers, because less of it would measure something else. */
@@ -135,9 +166,10 @@ final class Options {
     private static final String HELP = """
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-            Without a group, these four run. They measure all figures of the manual, in less than 20 minutes on two processors:
-              --production      three new members with mutual TLS and the driver on both processors. The driver is etcd's
-                                tools/benchmark where LOAD_TOOL names it; with kube-apiserver where KUBE_APISERVER names one
+            Without a group, these five run:
+              --first-million   the first million puts of three new members with mutual TLS, with the driver on the same two processors.
+                                The driver is etcd's tools/benchmark where LOAD_TOOL names it
+              --production      other loads of such a cluster; those of Kubernetes where KUBE_APISERVER names a kube-apiserver
               --light           three members of each at the same time: memory and CPU time under a few updates a second
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --distributions   the size, start and memory of custom distributions
@@ -149,8 +181,8 @@ final class Options {
               --large           values of 10 kB and 1 MB, and a list of 100 MB
               --store           1.2 GB of objects like those of Kubernetes, once, on both processors: lists and maintenance beside 300
                                 watched updates a second, restarts, a new member and a restore
-              --objects         three new members with mutual TLS: after 100,000 small puts, values of 4 kB and of 100 kB
-              --ordinary        the load of --light for an hour, while leaders fail ("paced"), the same load beside busy loops
+              --objects         three members with mutual TLS: values of 4 kB and of 100 kB
+              --paced           the load of --light for an hour, while leaders fail ("paced"), the same load beside busy loops
                                 ("overloaded"), and lone puts ("mutual TLS")
               --soak            three members of Quoin alone under the load of --light, while leaders fail: their memory, threads,
                                 open files and disk space, minute by minute
@@ -165,25 +197,27 @@ final class Options {
                                 beside defragmentations
               --rollout         quoin deploy of the bundle server to three members, beside a rolling restart of etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
-              --encryption      a member with encryption at rest beside the same member without it: warm puts, and lists and
+              --encryption      a member with encryption at rest beside the same member without it: puts, and lists and
                                 restarts with the data of --store
               --recipes         the Java client's lock: a crowd of threads, idle candidates of Spring, and two clients beside jetcd's
 
             Options:
+              --ages=LIST       the ages at which a group runs (all): new, in its first 10,000 requests; ordinary, after 50,000 of
+                                mixed kinds; and hot, after a million. --first-million, --starts, --distributions and --soak begin new
               --etcd=FILE       the baseline (3.7, or 3.6 with --wide, from itests/compat/peers/build); may be another Quoin's bin/etcd
-              --chart=FILE      where --production writes an SVG of the throughput over the puts served
+              --chart=FILE      where --first-million writes an SVG of the throughput over the puts served
               --keys=N          the keys of --store (300000)
               --value-bytes=N   the mean size of their values (4000)
               --engine=NAME     the storage engine of Quoin's members (xodus)
               --bundle=JAR      a bundle to add to Quoin's members, such as that of --engine=rocksdb
               --quoin-alone     --store leaves etcd out, to show how Quoin's figures grow with the data
               --only=REGEX      only the rows in whose name REGEX is found
-              --rounds=N        rounds of each row (3; 1 for --production)
+              --rounds=N        rounds of each row (3; 1 for --first-million and --production)
               --scale=X         times as many requests (1)
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
               --shared          servers and driver share processors 0 and 1
               --leader-kills=N  how often --cluster kills the leader (40)
-              --update-rate=N   the updates a second of --light, --ordinary and --soak (5)
+              --update-rate=N   the updates a second of --light, --paced and --soak (5)
               --minutes=N       the length of --soak (60)
               --memory=SIZE     the memory for which the members of --soak size themselves (512m)
               --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing

@@ -3,6 +3,7 @@ package dev.quoin.benchmark;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,27 +12,35 @@ import java.util.List;
  * An etcd, and Quoin at the same compatibility level.
  *
  * @param version that of the etcd
- * @param coldBaseline whether the etcd is another Quoin, which needs the same warm-up
+ * @param coldBaseline whether the etcd is another Quoin, whose speed depends on its age too
  */
 record Pair(Options options, String version, boolean coldBaseline, Subject etcd, Subject quoin) {
-    private static final long WARM_UP = 300_000;
+    private static final int PUTS_PER_TXN = 100;
 
     static Pair of(Options options, Path etcd) throws IOException {
         String described = Program.output(etcd, "--version");
         String version = described.split("\\s+", -1)[2];
         String level = "--compatibility-level=" + version.substring(0, version.lastIndexOf('.'));
+        boolean isQuoin = described.contains("Quoin");
+        // etcd gains nothing from further requests.
+        long ofEtcd = isQuoin ? options.age.requests : Math.min(options.age.requests, Age.ORDINARY.requests);
         return new Pair(
                 options,
                 version,
-                described.contains("Quoin"),
-                new Subject(Server.Kind.ETCD, List.of(etcd.toString()), List.of()),
+                isQuoin,
+                new Subject(Server.Kind.ETCD, List.of(etcd.toString()), List.of(), List.of(), earlier(options, ofEtcd)),
                 new Subject(
                         Server.Kind.QUOIN,
                         List.of(Distribution.program("etcd").toString()),
                         options.engine.isEmpty()
                                 ? List.of(level)
                                 : List.of(level, "--storage-backend=" + options.engine),
-                        options.bundles));
+                        options.bundles,
+                        earlier(options, options.age.requests)));
+    }
+
+    private static long earlier(Options options, long requests) {
+        return options.unscaled(requests, Math.min(requests, 30));
     }
 
     /** The pair for the v2 API, which the newest etcd no longer has. */
@@ -41,15 +50,17 @@ record Pair(Options options, String version, boolean coldBaseline, Subject etcd,
                 options, old.version, old.coldBaseline, old.etcd.with("--enable-v2"), old.quoin.with("--enable-v2"));
     }
 
-    /** Writes all {@link Requests#KEYS} keys and reads them, so that the JIT compiler has done its work. */
-    void warmUp(ServerProcess server) throws IOException, InterruptedException {
-        long requests = options.unscaled(WARM_UP, 30) / 3;
-        long reads = server.subject().kind() == Server.Kind.ETCD && !coldBaseline ? requests / 10 : requests;
-        Requests source = new Requests(Requests.KEYS);
-        try (Connections to = new Connections(server, options.width(100))) {
-            new Load(to.channels(), options.width(1000), source.sequentialPuts()).run(requests);
-            new Load(to.channels(), options.width(1000), source.ranges(true)).run(reads);
-            new Load(to.channels(), options.width(1000), source.ranges(false)).run(reads);
+    /** Starts a member that holds {@link Requests#KEYS} keys. Transactions write them, so that its age changes little. */
+    ServerProcess startWithKeys(Subject subject, boolean tls) throws IOException, InterruptedException {
+        ServerProcess server = ServerProcess.start(subject, options.serverCpus, tls);
+        writeKeys(server);
+        return server;
+    }
+
+    void writeKeys(ServerProcess server) throws IOException, InterruptedException {
+        try (Connections to = new Connections(server, 1)) {
+            new Load(to.channels(), 4, new Requests(Requests.KEYS).batches(PUTS_PER_TXN))
+                    .run(options.unscaled(Requests.KEYS / PUTS_PER_TXN, 1));
         }
     }
 
@@ -59,39 +70,67 @@ record Pair(Options options, String version, boolean coldBaseline, Subject etcd,
                 what + " " + connections + "/" + clients,
                 options.width(connections),
                 options.width(clients),
-                options.scaled(requests),
+                options.requests(requests),
                 source,
                 !options.smoke);
     }
 
-    /** Prints the rows that are asked for. Quoin first runs each uncounted: every kind of load has its own code to compile. */
+    /** Prints the rows that are asked for, all on these two servers. */
     void compare(List<Operation> operations, ServerProcess ofEtcd, ServerProcess ofQuoin)
             throws IOException, InterruptedException {
         for (Operation operation : wanted(operations)) {
-            for (int i = 0; i < options.unscaled(2, 0); i++) {
-                operation.run(ofQuoin);
-                if (coldBaseline) {
-                    operation.run(ofEtcd);
-                }
-            }
-            Comparison comparison = new Comparison(operation.name());
-            for (int round = 0; round < options.rounds; round++) {
-                comparison.add(operation.run(ofEtcd), operation.run(ofQuoin));
-            }
-            Report.row(comparison);
+            Report.row(compare(operation.name(), subject -> operation.run(choose(subject, ofEtcd, ofQuoin))));
         }
     }
 
-    /** The same on two new, warm servers. */
+    /** The same, with servers of the run's age for each row. */
     void compare(List<Operation> operations, boolean tls) throws IOException, InterruptedException {
-        if (wanted(operations).isEmpty()) {
-            return;
+        try (Both<ServerProcess> servers = both(subject -> startWithKeys(subject, tls))) {
+            for (Operation operation : wanted(operations)) {
+                Report.row(compare(operation.name(), subject -> servers.use(subject, operation::run)));
+            }
         }
-        try (ServerProcess a = ServerProcess.start(etcd, options.serverCpus, tls);
-                ServerProcess b = ServerProcess.start(quoin, options.serverCpus, tls)) {
-            warmUp(a);
-            warmUp(b);
-            compare(operations, a, b);
+    }
+
+    /** Measures one row in interleaved rounds. */
+    Comparison compare(String name, Use<Subject, Figures> row) throws IOException, InterruptedException {
+        for (int i = 0; i < options.warmUps(2); i++) {
+            row.of(quoin);
+            if (coldBaseline) {
+                row.of(etcd);
+            }
+        }
+        Comparison comparison = new Comparison(name);
+        for (int round = 0; round < options.rounds; round++) {
+            comparison.add(row.of(etcd), row.of(quoin));
+        }
+        return comparison;
+    }
+
+    @FunctionalInterface
+    interface Use<T, R> {
+        R of(T used) throws IOException, InterruptedException;
+    }
+
+    <T extends Closeable> Both<T> both(Use<Subject, T> start) {
+        return new Both<>(
+                this,
+                new Servers<>(options.age, () -> start.of(etcd)),
+                new Servers<>(options.age, () -> start.of(quoin)));
+    }
+
+    /** The servers of both subjects. */
+    record Both<T extends Closeable>(Pair pair, Servers<T> etcd, Servers<T> quoin) implements Closeable {
+        /** Runs one row on a server of the subject. */
+        <R> R use(Subject subject, Use<T, R> row) throws IOException, InterruptedException {
+            return pair.choose(subject, etcd, quoin).use(row);
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (etcd) {
+                quoin.close();
+            }
         }
     }
 

@@ -42,7 +42,7 @@ final class RecipeRows {
                 ServerProcess quoin = ServerProcess.start(pair.quoin(), Options.BOTH_CPUS, false)) {
             Function<Subject, String> url = subject ->
                     "http://127.0.0.1:" + pair.choose(subject, etcd, quoin).port();
-            for (int i = 0; i < pair.options().unscaled(4, 0); i++) {
+            for (int i = 0; i < pair.options().warmUps(4); i++) {
                 var unusedWarmUp = besideJetcd(url.apply(pair.quoin()));
             }
             int rounds = pair.options().rounds;

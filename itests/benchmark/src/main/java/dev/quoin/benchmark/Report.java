@@ -27,6 +27,7 @@ final class Report {
     private static final Map<String, double[]> MEDIANS = new HashMap<>();
 
     private static String table = "";
+    private static boolean keeps;
 
     private Report() {}
 
@@ -60,8 +61,15 @@ final class Report {
     static void total(String what, double[] ofEtcd, double[] ofQuoin) {
         double etcd = Comparison.median(ofEtcd);
         double quoin = Comparison.median(ofQuoin);
-        MEDIANS.put(what, new double[] {etcd, quoin});
+        if (keeps) {
+            MEDIANS.put(what, new double[] {etcd, quoin});
+        }
         print(TOTALS, what, spread(ofEtcd), spread(ofQuoin), ratio(quoin / etcd));
+    }
+
+    /** Says whether the following rows are of the age that {@link #summary} shows. */
+    static void keepForSummary(boolean keep) {
+        keeps = keep;
     }
 
     /** Repeats some rows of {@link #total} without their ranges, if all of them were measured. */

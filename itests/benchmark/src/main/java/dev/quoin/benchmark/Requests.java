@@ -55,6 +55,20 @@ final class Requests {
         return number -> put(key(sequence.getAndIncrement() % keySpace));
     }
 
+    /** Transactions that each put so many keys, which follow one another. */
+    RequestSource batches(int puts) {
+        return number -> {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            for (int i = 0; i < puts; i++) {
+                txn.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(key(number * puts + i))
+                        .setValue(value);
+            }
+            return new Request(TXN, txn.build().toByteArray(), 0);
+        };
+    }
+
     /** Reads of one key each. */
     RequestSource ranges(boolean serializable) {
         return number ->

@@ -5,6 +5,7 @@ import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 
 /** A {@link Server} that is bound to its processors and measured from outside. */
-final class ServerProcess implements AutoCloseable {
+final class ServerProcess implements Closeable {
 
     /** The longest wait for one step, such as a start with a store of 8 GB. */
     static final Duration STEP_LIMIT = Duration.ofMinutes(20);
@@ -56,11 +57,12 @@ final class ServerProcess implements AutoCloseable {
         return member;
     }
 
-    /** Starts a member that is a cluster of its own, and waits until it serves. */
+    /** Starts a member that is a cluster of its own, and brings it to the subject's age. */
     static ServerProcess start(Subject subject, String cpus, boolean tls) throws IOException {
         ServerProcess member = member(subject, cpus, newServer(subject), Certificates.flags(tls));
         member.launch();
         member.awaitReady();
+        MixedLoad.age(List.of(member));
         return member;
     }
 

@@ -13,25 +13,27 @@ import java.util.stream.Stream;
  * @param command what runs it
  * @param options what it takes besides the flags that both take
  * @param bundles the jars that are added to each member
+ * @param earlierRequests how many requests of the {@link MixedLoad} a server answers when it has started
  */
-record Subject(Server.Kind kind, List<String> command, List<String> options, List<Path> bundles) {
+record Subject(Server.Kind kind, List<String> command, List<String> options, List<Path> bundles, long earlierRequests) {
 
-    Subject(Server.Kind kind, List<String> command, List<String> options) {
-        this(kind, command, options, List.of());
+    /** The same, without earlier requests. */
+    Subject unused() {
+        return new Subject(kind, command, options, bundles, 0);
     }
 
     /** The same with one more option. */
     Subject with(String option) {
         List<String> all = new ArrayList<>(options);
         all.add(option);
-        return new Subject(kind, command, List.copyOf(all), bundles);
+        return new Subject(kind, command, List.copyOf(all), bundles, earlierRequests);
     }
 
     /** The same, run by another program, which takes the command as its last arguments. */
     Subject under(List<String> runner) {
         List<String> whole = new ArrayList<>(runner);
         whole.addAll(command);
-        return new Subject(kind, List.copyOf(whole), options, bundles);
+        return new Subject(kind, List.copyOf(whole), options, bundles, earlierRequests);
     }
 
     /** One of its tools. Before 3.5, {@code etcdctl} had the commands of {@code etcdutl}. */

@@ -23,16 +23,17 @@ final class SyncCount {
         Path summary = Files.createTempFile("benchmark-syncs-", ".txt");
         try {
             // -D: the server stays the child, so that signals and figures are its own.
-            Subject traced = subject.under(List.of(
-                    "strace",
-                    "-D",
-                    "-f",
-                    "--seccomp-bpf",
-                    "-c",
-                    "-e",
-                    "trace=" + String.join(",", SYNCS),
-                    "-o",
-                    summary.toString()));
+            Subject traced = subject.unused()
+                    .under(List.of(
+                            "strace",
+                            "-D",
+                            "-f",
+                            "--seccomp-bpf",
+                            "-c",
+                            "-e",
+                            "trace=" + String.join(",", SYNCS),
+                            "-o",
+                            summary.toString()));
             try (ServerProcess server = ServerProcess.start(traced, options.serverCpus, false);
                     Connections to = new Connections(server, options.width(100))) {
                 new Load(to.channels(), options.width(1000), new Requests(puts).sequentialPuts()).run(puts);

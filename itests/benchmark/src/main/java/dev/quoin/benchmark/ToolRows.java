@@ -93,7 +93,7 @@ final class ToolRows {
                 }
                 written = objects(size);
                 for (Case each : cases) {
-                    if (size == each.row().small()) {
+                    if (size == each.row().small() && options.warmUps(1) > 0) {
                         each.job().run(quoin, size);
                     }
                     if (size == each.row().small() || size == each.row().large()) {

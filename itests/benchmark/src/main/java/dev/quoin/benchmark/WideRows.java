@@ -1,14 +1,14 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.benchmark.WideTable.Row;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Runs the rows of {@code --wide}, which time every feature through every interface that users call. */
 final class WideRows {
-    private static final int WARM_UP_RUNS = 3;
-    private static final int FIRST_WARM_UP_SECONDS = 30;
+    private static final int CLIENT_WARM_UP_RUNS = 3;
 
     private final Options options;
     private final WideTable table = new WideTable();
@@ -54,47 +54,52 @@ final class WideRows {
         return cases.stream().filter(each -> options.wants(each.row().name())).toList();
     }
 
-    /**
-     * Runs the first two cases in turn, uncounted. The JVM compiles what all loads of an interface have in common only after
-     * several hundred thousand requests.
-     */
-    void warmUpInterface(List<Case> cases, ServerProcess quoin) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.unscaled(FIRST_WARM_UP_SECONDS, 0));
-        while (!wanted(cases).isEmpty() && System.nanoTime() - end < 0) {
-            for (Case each : cases.subList(0, 2)) {
-                each.job().run(quoin, each.row().small());
-            }
-        }
-    }
-
-    /** Measures both inputs of each case that is asked for, after Quoin has run the case uncounted. */
-    void compare(List<Case> cases, ServerProcess etcd, ServerProcess quoin) throws IOException, InterruptedException {
+    /** Measures both inputs of each case that is asked for. In each round, one server takes the small input and then the large one. */
+    <T extends Closeable> void compare(List<Case> cases, Pair.Both<T> servers, Function<T, ServerProcess> target)
+            throws IOException, InterruptedException {
         for (Case each : wanted(cases)) {
             Row row = each.row();
-            warmUp(() -> each.job().run(quoin, row.small()));
-            for (int size : List.of(row.small(), row.large())) {
-                measure(
-                        row,
-                        size,
-                        () -> each.job().run(etcd, size),
-                        () -> each.job().run(quoin, size));
+            Pair.Use<T, List<Figures>> inputs = server -> List.of(
+                    each.job().run(target.apply(server), row.small()),
+                    each.job().run(target.apply(server), row.large()));
+            for (int i = 0; i < options.warmUps(1); i++) {
+                servers.quoin().use(server -> each.job().run(target.apply(server), row.small()));
             }
+            Comparison small = comparison(row, row.small());
+            Comparison large = comparison(row, row.large());
+            for (int round = 0; round < options.rounds; round++) {
+                List<Figures> ofEtcd = servers.etcd().use(inputs);
+                List<Figures> ofQuoin = servers.quoin().use(inputs);
+                small.add(ofEtcd.getFirst(), ofQuoin.getFirst());
+                large.add(ofEtcd.getLast(), ofQuoin.getLast());
+            }
+            add(row, small);
+            add(row, large);
         }
     }
 
-    /** Lets the JVM compile the code of a load. */
-    void warmUp(Run run) throws IOException, InterruptedException {
-        for (int i = 0; i < options.unscaled(WARM_UP_RUNS, 0); i++) {
+    /** Lets the driver's JVM compile the code of a client, where two clients are compared. */
+    void warmUpClient(Run run) throws IOException, InterruptedException {
+        for (int i = 0; i < options.unscaled(CLIENT_WARM_UP_RUNS, 0); i++) {
             run.get();
         }
     }
 
-    /** Measures one input of a row in interleaved rounds, and shows the absolute figures as progress. */
+    /** Measures one input of a row in interleaved rounds. */
     void measure(Row row, int size, Run etcd, Run quoin) throws IOException, InterruptedException {
-        Comparison result = new Comparison(row.name() + ", " + size + " " + row.unit());
+        Comparison result = comparison(row, size);
         for (int round = 0; round < options.rounds; round++) {
             result.add(etcd.get(), quoin.get());
         }
+        add(row, result);
+    }
+
+    private static Comparison comparison(Row row, int size) {
+        return new Comparison(row.name() + ", " + size + " " + row.unit());
+    }
+
+    /** Shows the absolute figures as progress. */
+    private void add(Row row, Comparison result) {
         System.err.printf(
                 "    %s: etcd %s/s and %s µs of CPU each, Quoin %s/s and %s µs%n",
                 result.name,
