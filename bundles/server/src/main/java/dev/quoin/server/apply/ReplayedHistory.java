@@ -41,7 +41,7 @@ public final class ReplayedHistory {
         quota.countInstead(() -> 0);
     }
 
-    /** @param compaction the last compaction that was applied since the start, or null if there was none */
+    /** Takes the last compaction that was applied since the start, or null if there was none. */
     public void caughtUp(@Nullable CompletionStage<?> compaction) {
         if (compaction == null) {
             releaseIf(isFullOfFreeSpace());

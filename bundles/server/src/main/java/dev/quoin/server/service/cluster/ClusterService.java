@@ -53,7 +53,7 @@ public final class ClusterService {
     private final LongSupplier unixSeconds;
     private final boolean hasTransport;
 
-    /** @param hasTransport whether this member runs with the peer transport */
+    /** {@code hasTransport} says whether this member runs with the peer transport. */
     public ClusterService(
             Membership membership,
             Reconfiguration rules,
