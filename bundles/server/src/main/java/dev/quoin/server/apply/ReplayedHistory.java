@@ -1,7 +1,6 @@
 package dev.quoin.server.apply;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -44,17 +43,18 @@ public final class ReplayedHistory {
     /** Takes the last compaction that was applied since the start, or null if there was none. */
     public void caughtUp(@Nullable CompletionStage<?> compaction) {
         if (compaction == null) {
-            releaseIf(isFullOfFreeSpace());
+            releaseFreeSpace();
             return;
         }
         // How much the compaction deletes is not known yet, so only what is written meanwhile counts.
         long inUse = store.get().sizeInUse();
         quota.countInstead(() -> store.get().sizeInUse() - inUse);
-        compaction.whenComplete((done, failure) -> releaseIf(failure == null));
+        compaction.whenComplete((done, failure) -> releaseFreeSpace());
     }
 
-    private void releaseIf(boolean needed) {
-        if (!needed || !background.test(this::releaseFreeSpace)) {
+    private void releaseFreeSpace() {
+        quota.countInstead(() -> store.get().sizeInUse());
+        if (!isFullOfFreeSpace() || !background.test(this::defragment)) {
             quota.countInstead(null);
         }
     }
@@ -66,15 +66,10 @@ public final class ReplayedHistory {
                 && share - (double) store.get().sizeInUse() / quota.maxBytes() >= FREE_SHARE_MIN;
     }
 
-    private void releaseFreeSpace() {
+    private void defragment() {
         try {
-            StateStore current = store.get();
-            current.commit(Durability.BUFFERED);
-            if (isFullOfFreeSpace()) {
-                quota.countInstead(() -> store.get().sizeInUse());
-                LOG.info("defragmenting, because free space keeps the store at its quota");
-                current.defragment(Long.MAX_VALUE, copied -> {});
-            }
+            LOG.info("defragmenting, because free space keeps the store at its quota");
+            store.get().defragment(Long.MAX_VALUE, copied -> {});
         } catch (BackendException e) {
             LOG.atWarn()
                     .addKeyValue("error", e.getMessage())
