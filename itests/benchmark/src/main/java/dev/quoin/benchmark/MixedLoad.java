@@ -8,8 +8,8 @@ import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
-import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
@@ -99,7 +99,7 @@ final class MixedLoad {
         }
     }
 
-    /** Of ten requests, two are puts, two transactions and three gets; one each is a list, a deletion and a renewal. */
+    /** Of ten requests, two are puts, two transactions and three gets; one each is a list, a deletion and the read of a lease. */
     private static Load.Request request(long number) {
         SplittableRandom random = new SplittableRandom(number);
         ByteString key = StoreContent.FROM.concat(Keys.of(Integer.toString(random.nextInt(KEYS))));
@@ -129,8 +129,8 @@ final class MixedLoad {
                         DeleteRangeRequest.newBuilder().setKey(key));
             default ->
                 request(
-                        LeaseGrpc.getLeaseKeepAliveMethod(),
-                        LeaseKeepAliveRequest.newBuilder().setID(LEASE));
+                        LeaseGrpc.getLeaseTimeToLiveMethod(),
+                        LeaseTimeToLiveRequest.newBuilder().setID(LEASE));
         };
     }
 
