@@ -291,10 +291,10 @@ profile_options() {
   # Less inlining shortens each compilation.
   default -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000
   if [ -n "${1:-}" ]; then
-    # A method of the training collects no profile for its first 15,000 calls, which is this factor times Tier3InvocationThreshold.
+    # A method of the training collects no profile for its first 50,000 calls, which is this factor times Tier3InvocationThreshold.
     # It is optimised once its profile has 30,000 calls, and those of the training count. With lower thresholds, or without the
     # feedback from the compiler's queue, the optimising compiler would take much of the processor time of the start.
-    default -XX:Tier2ProfileDelayFactor=60 -XX:Tier4LoadFeedback=1 -XX:Tier4InvocationThreshold=30000 \
+    default -XX:Tier2ProfileDelayFactor=200 -XX:Tier4LoadFeedback=1 -XX:Tier4InvocationThreshold=30000 \
       -XX:Tier4MinInvocationThreshold=7500 -XX:Tier4CompileThreshold=240000 -XX:Tier4BackEdgeThreshold=240000
   else
     # Only the interpreter collects profiles, so the optimised code gains less, and comes only after 150,000 calls.
