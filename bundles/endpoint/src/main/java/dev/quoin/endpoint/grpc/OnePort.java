@@ -4,6 +4,7 @@ import dev.quoin.calls.CallMemory;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
+import dev.quoin.endpoint.connection.DeferredFlush;
 import dev.quoin.endpoint.connection.FirstBytes;
 import dev.quoin.endpoint.connection.Http2Events;
 import dev.quoin.endpoint.connection.Http2Input;
@@ -113,6 +114,7 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
             ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
             ctx.pipeline().addAfter(ctx.name(), null, new Http2Input(limits.charge(ctx.channel()), limits.meters()));
             ctx.pipeline().addAfter(ctx.name(), null, new Http2Events(connection.connection(), limits.meters()));
+            ctx.pipeline().addAfter(ctx.name(), null, new DeferredFlush());
             Http2Events.drainUntilGoAway(connection.connection(), ctx.channel(), limits.drain());
             ctx.pipeline().addLast(new UnreadOutput(streams));
             // grpc-java starts its handler on this event; without it the connection would hang.
