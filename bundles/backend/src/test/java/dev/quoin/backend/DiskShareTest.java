@@ -17,12 +17,18 @@ import dev.quoin.backend.directory.StartReserve;
 import dev.quoin.backend.pin.Pins;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.zip.DeflaterInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -303,10 +309,24 @@ class DiskShareTest extends ThreeEngines {
         usable.set(0);
         batch();
         assertThat(reserve).hasSize(StartReserve.BYTES);
+        assertTakesItsSpaceOnAnyFileSystem(Files.readAllBytes(reserve));
 
         store.close();
         store = active.open(root);
         assertThat(reserve).doesNotExist();
         assertThat(Transactions.lastOf(store)).isEqualTo(revision);
+    }
+
+    /** A file system may share equal blocks, and compress each record by itself. */
+    private static void assertTakesItsSpaceOnAnyFileSystem(byte[] file) throws IOException {
+        int block = 4_096;
+        assertThat(IntStream.range(0, file.length / block)
+                        .mapToObj(number -> ByteBuffer.wrap(file, number * block, block))
+                        .distinct()
+                        .count())
+                .isEqualTo(file.length / block);
+        byte[] record = Arrays.copyOfRange(file, file.length - (int) MIB, file.length);
+        assertThat(new DeflaterInputStream(new ByteArrayInputStream(record)).readAllBytes().length)
+                .isGreaterThanOrEqualTo(record.length);
     }
 }

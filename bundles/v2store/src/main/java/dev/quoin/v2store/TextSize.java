@@ -7,7 +7,7 @@ import dev.quoin.api.env.HeapSizes;
  * is packed into an {@code int}: the bytes as JSON, negated if the heap holds two bytes for each character.
  */
 final class TextSize {
-    private static final int CHUNK_CHARS = 1024;
+    private static final int CHUNK_CHARS = 128;
     private static final long STRING_OBJECT_BYTES = HeapSizes.string("") - HeapSizes.array(0);
 
     /** The bytes that each Latin-1 character takes at most in JSON. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class StartReserve {
     private final Disk disk;
     private final Path file;
     private boolean done;
+    private byte @Nullable [] random;
 
     public StartReserve(StoreDirectory directory) {
         this.directory = directory;
@@ -52,17 +54,30 @@ public final class StartReserve {
         try (DiskFile open = disk.exists(file) ? disk.open(file) : disk.create(file)) {
             long at = open.size();
             long end = Math.min(BYTES, at + STEP_BYTES);
-            byte[] piece = new byte[PIECE_BYTES];
-            for (; at < end; at += piece.length) {
-                // Zeros take no space on a file system that compresses.
-                ThreadLocalRandom.current().nextBytes(piece);
-                open.write(ByteBuffer.wrap(piece), at);
+            for (; at < end; at += PIECE_BYTES) {
+                open.write(piece(at), at);
             }
             done = at >= BYTES;
         } catch (IOException e) {
             done = true;
             log.warn("failed to write {}, so the member may not start on a full disk", file, e);
         }
+        if (done) {
+            random = null;
+        }
+    }
+
+    /**
+     * Returns random bytes, because zeros take no space on a file system that compresses. Making them is slow in a new JVM, so all
+     * steps use the same ones. Each step shifts them by a byte, so that a file system finds no equal blocks to share.
+     */
+    private ByteBuffer piece(long at) {
+        if (random == null) {
+            random = new byte[STEP_BYTES + PIECE_BYTES + (int) (BYTES / STEP_BYTES)];
+            ThreadLocalRandom.current().nextBytes(random);
+        }
+        return ByteBuffer.wrap(random, (int) (at % STEP_BYTES + at / STEP_BYTES), PIECE_BYTES)
+                .slice();
     }
 
     /** Frees the space if the disk is nearly full. Called before a store is opened. A failure is only logged. */

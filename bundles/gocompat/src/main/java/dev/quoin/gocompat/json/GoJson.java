@@ -9,7 +9,7 @@ public final class GoJson {
     private static final char REPLACEMENT = 0xfffd;
 
     /** Characters are copied out of a string in chunks, because an array is much faster to scan. */
-    private static final int CHUNK_CHARS = 1024;
+    private static final int CHUNK_CHARS = 128;
 
     /** Whether an ASCII character is escaped. */
     private static final boolean[] ESCAPED = escaped("\"\\");

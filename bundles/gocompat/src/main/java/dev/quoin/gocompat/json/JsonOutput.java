@@ -28,9 +28,20 @@ public final class JsonOutput {
     /** {@link #stream} writes pieces of about this length, so that not even one value is held whole. */
     private static final int PIECE_CHARS = 16 << 10;
 
-    private final StringBuilder out = new StringBuilder(256);
+    private static final int USUAL_CHARS = 256;
+
+    private final StringBuilder out;
     private @Nullable OutputStream target;
     private boolean afterValue;
+
+    public JsonOutput() {
+        this(0);
+    }
+
+    /** Makes room for long values with so many characters in all, so that they are not copied again as the output grows. */
+    public JsonOutput(int valueChars) {
+        out = new StringBuilder(USUAL_CHARS + valueChars);
+    }
 
     /** Sends what {@code content} writes to a stream, piece by piece. */
     public static void stream(OutputStream target, Consumer<JsonOutput> content) throws IOException {

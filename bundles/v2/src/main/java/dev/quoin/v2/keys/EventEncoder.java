@@ -22,7 +22,7 @@ final class EventEncoder {
     /** The names and indexes in a node's JSON. */
     private static final int NODE_CHARS = 64;
 
-    private final JsonOutput json = new JsonOutput();
+    private final JsonOutput json;
     private final Deque<Open> open = new ArrayDeque<>();
     private @Nullable V2Node previous;
     private boolean done;
@@ -36,12 +36,18 @@ final class EventEncoder {
     private record Open(V2Node node, Iterator<V2Node> rest) {}
 
     EventEncoder(V2Event event, boolean withNodes) {
+        json = new JsonOutput(withNodes ? valueChars(event.node()) + valueChars(event.previous()) : 0);
         json.begin('{').field("action", event.action());
         if (withNodes) {
             previous = event.previous();
             json.name("node");
             begin(event.node());
         }
+    }
+
+    private static int valueChars(@Nullable V2Node node) {
+        String value = node == null ? null : node.value();
+        return value == null ? 0 : Math.min(value.length(), PIECE_CHARS);
     }
 
     /** The whole event at once. */

@@ -6,6 +6,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.authpb.Permission;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +26,12 @@ public final class Permit {
 
     private boolean byPassword;
 
-    /** The state of the last decision, the caller's rights in it, and how often they have differed from those of the one before. */
-    private @Nullable AuthState seen;
+    /** The state of the last decision. A stalled call must not keep an old one in memory. */
+    private WeakReference<AuthState> seen = new WeakReference<>(null);
 
+    /** The caller's rights in that state, and how often they have differed from those in the one before. */
     private @Nullable Rights rights;
+
     private long rightsVersion;
 
     /** All that a decision about keys depends on. Unchanged lists are the same objects, so they are compared at once. */
@@ -88,15 +91,14 @@ public final class Permit {
         return rightsVersion;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a state is immutable
     private AuthState currentState() {
         AuthState state = authorizer.store().state();
-        if (state != seen) {
+        if (!seen.refersTo(state)) {
             Identity known = login != null || !state.enabled() ? login : identify(state);
             Rights now = Rights.of(state, known == null ? "" : known.user());
             rightsVersion += now.equals(rights) ? 0 : 1;
             rights = now;
-            seen = state;
+            seen = new WeakReference<>(state);
         }
         return state;
     }
