@@ -189,9 +189,9 @@ final class ImageTest {
 
     @Test
     @Tag("long")
-    void buildsAnArchiveThatNeedsNoOtherJava() throws IOException {
+    void buildsAnArchiveWithItsOwnJavaAndClassCache() throws IOException {
         Path tarball = directory.resolve("archive.tar.gz");
-        Program.output(BUILD, "--archive", "--output=" + tarball);
+        Program.output(BUILD, "--archive", "--quick", "--output=" + tarball);
         Path home;
         try (Stream<Path> top = Files.list(untar(tarball, directory.resolve("archive")))) {
             home = top.findAny().orElseThrow();
@@ -213,6 +213,18 @@ final class ImageTest {
                             "a",
                             "b"))
                     .isEqualTo("OK\n");
+        }
+
+        String atItsPlace = """
+                mount -t tmpfs tmpfs /opt && mkdir /opt/quoin && mount --bind "$0" /opt/quoin &&
+                exec /opt/quoin/bin/etcd "$@"
+                """;
+        try (Server member = Server.of(Server.Kind.QUOIN, directory.resolve("installed-data"))
+                .command(List.of("unshare", "--mount", "--map-root-user", "sh", "-c", atItsPlace, home.toString()))
+                .start()) {
+            assertThat(Path.of("/proc/" + member.pid() + "/maps"))
+                    .content()
+                    .containsPattern("/opt/quoin/shared/classes-.*\\.aot");
         }
     }
 
