@@ -191,6 +191,8 @@ server_options() {
   # Moving the class cache to a random address would write to all its pages, and so copy it into the member's own memory.
   default -XX:ArchiveRelocationMode=0
   default -XX:+UseCompactObjectHeaders
+  # Reflection would generate classes for the calls that start the components, which takes a tenth of the start.
+  default -Djdk.reflect.useNativeAccessorOnly=true
   # glibc keeps up to eight arenas for each processor of the machine, whatever the container may use, and each keeps its peak.
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
   # Once a direct buffer has been freed, glibc would take the next ones from an arena, and not return them to the system.
@@ -263,12 +265,13 @@ compiler_options() {
     grpc-proxy | gateway) ;;
     *) if is_small && has_native_tls && ! user_sets -XX:Tier -XX:-TieredCompilation; then compiler=quick; fi ;;
   esac
+  ! user_sets "-XX:TieredStopAtLevel=1 " || compiler=quick
   choose_compiler "$compiler"
   # Both compilers need the same value: the JVM ignores an ahead-of-time cache that was recorded with another.
   default -XX:TypeProfileLevel=0
   # Clients return to a new member at once. Hot methods must not wait for the quick compiler, nor be dropped from its queue.
-  # A method is compiled after 256 calls; higher thresholds would save a little memory, but slow the first requests. The last two
-  # options keep the JVM from raising the thresholds and dropping methods while the queue is long.
+  # A method may be compiled after 250 calls. The last two options keep the JVM from raising the thresholds and dropping methods
+  # while the queue is long.
   # The quick compiler gets up to four threads. One would get too small a share of busy processors.
   default -XX:Tier3InvocationThreshold=250 -XX:Tier3MinInvocationThreshold=125 -XX:Tier3CompileThreshold=2500 \
     -XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=5000
@@ -279,29 +282,19 @@ compiler_options() {
   # A third of these threads are the quick compiler's. No method starts to collect a profile while others wait to be optimised.
   # A method gets its profile, whether an empty one or the class cache's, while it is still interpreted.
   default -XX:CICompilerCount=12 -XX:Tier3DelayOn=0 -XX:Tier0ProfilingStartPercentage=50
+  # Both compilers inline little. A request passes through hundreds of methods that become hot together, and with the JVM's limits
+  # each of them would be compiled again inside its callers. That triples the optimising compiler's work, for little more speed.
+  default -XX:FreqInlineSize=80 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=2
+  # Code that collects a profile is the slowest, so a method is optimised as soon as its profile has 5,000 calls, those of the
+  # training included. Tier4LoadFeedback raises that number while the compiler's queue is long.
+  default -XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=1000 -XX:Tier4CompileThreshold=30000 \
+    -XX:Tier4BackEdgeThreshold=240000 -XX:Tier4LoadFeedback=1
+  # A method of the training first runs without collecting a profile, and the JVM considers it again after 8,192 calls. With the
+  # usual 2,048, the optimising compiler would take the processors from the first requests.
+  default -XX:Tier2InvokeNotifyFreqLog=13 -XX:Tier2BackedgeNotifyFreqLog=16 -XX:Tier2ProfileDelayFactor=30
   # Without the native provider, only the optimising compiler uses the processor's instructions for AES-GCM.
   early=-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider
-  default -XX:CompileCommand=quiet "$early.GHASH::*,0.002" "$early.CounterMode::*,0.002"
-}
-
-# profile_options [yes]: says whether the class cache gives the JVM its profiles, or is being trained. The optimising compiler needs
-# profiles, and code that collects them takes twice as long as other code of the quick compiler.
-profile_options() {
-  [ "$compiler" = optimising ] || return 0
-  # Less inlining shortens each compilation.
-  default -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000
-  if [ -n "${1:-}" ]; then
-    # A method of the training collects no profile for its first 50,000 calls, which is this factor times Tier3InvocationThreshold.
-    # It is optimised once its profile has 30,000 calls, and those of the training count. With lower thresholds, or without the
-    # feedback from the compiler's queue, the optimising compiler would take much of the processor time of the start.
-    default -XX:Tier2ProfileDelayFactor=200 -XX:Tier4LoadFeedback=1 -XX:Tier4InvocationThreshold=30000 \
-      -XX:Tier4MinInvocationThreshold=7500 -XX:Tier4CompileThreshold=240000 -XX:Tier4BackEdgeThreshold=240000
-  else
-    # Only the interpreter collects profiles, so the optimised code gains less, and comes only after 150,000 calls.
-    default -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls \
-      -XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=37500 -XX:Tier4CompileThreshold=1200000 \
-      -XX:Tier4BackEdgeThreshold=1200000
-  fi
+  default -XX:CompileCommand=quiet "$early.GHASH::*,0.06" "$early.CounterMode::*,0.06"
 }
 
 # may_ignore_interrupts: fails if Linux says that this process does not ignore SIGINT, which is the second bit of the mask.

@@ -148,21 +148,16 @@ class ClassCacheIT {
     }
 
     @Test
-    void onlyAFullTrainingCountsAsHavingProfiles() throws Exception {
-        Map<String, String> optimising = Map.of("QUOIN_COMPILER", "optimising");
-        String withProfiles = "-XX:Tier2ProfileDelayFactor=";
-        String withoutProfiles = "-XX:-C1ProfileBranches";
-        assertThat(options(optimising)).contains(withoutProfiles).doesNotContain(withProfiles);
-
+    void aFullTrainingReplacesAQuickOneAndNotTheOtherWayRound() throws Exception {
         share(Map.of(), "--quick");
         share(Map.of(), "--quick");
         assertThat(trainings()).hasSize(1);
-        assertThat(options(optimising)).contains("AOTCache", withoutProfiles).doesNotContain(withProfiles);
+        assertThat(options(Map.of())).contains("AOTCache");
 
         share(Map.of(), "--if-missing");
         share(Map.of(), "--quick");
         assertThat(trainings()).hasSize(2);
-        assertThat(options(optimising)).contains("AOTCache", withProfiles).doesNotContain(withoutProfiles);
+        assertThat(options(Map.of())).contains("AOTCache");
     }
 
     @Test

@@ -230,6 +230,8 @@ class JvmOptionsIT {
         assertThat(options("etcd", "25", Map.of("QUOIN_COMPILER", "quick")))
                 .contains(QUICK)
                 .noneMatch(option -> option.contains("Tier4"));
+        assertThat(options("etcd", "25", Map.of("QUOIN_JAVA_OPTS", QUICK)))
+                .noneMatch(option -> option.contains("Inline"));
         for (String program : PROGRAMS) {
             assertThat(options(program, "25", Map.of("QUOIN_COMPILER", "optimising")))
                     .doesNotContain(QUICK);
