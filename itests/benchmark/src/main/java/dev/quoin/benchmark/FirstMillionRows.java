@@ -32,7 +32,6 @@ final class FirstMillionRows {
     }
 
     void run() throws IOException, InterruptedException {
-        ProductionRows.warmUpDriver(pair);
         boolean whole = LATE.stream().anyMatch(options::wants);
         List<String> names = new ArrayList<>(EARLY);
         names.addAll(whole ? LATE : List.of());

@@ -67,6 +67,7 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         long begun = System.nanoTime();
         System.out.println(conditions(Pair.of(options, options.etcd)));
+        DriverWarmUp.run(Pair.of(options, options.etcd));
         for (String group : options.groups) {
             for (Age age : FROM_THE_START.contains(group) ? List.of(Age.NEW) : options.ages) {
                 options.age = age;

@@ -203,7 +203,8 @@ final class Options {
 
             Options:
               --ages=LIST       the ages at which a group runs (all): new, in its first 10,000 requests; ordinary, after 50,000 of
-                                mixed kinds; and hot, after a million. --first-million, --starts, --distributions and --soak begin new
+                                mixed kinds; and hot, after a million. etcd gets at most 5,000. --first-million, --starts,
+                                --distributions and --soak begin new
               --etcd=FILE       the baseline (3.7, or 3.6 with --wide, from itests/compat/peers/build); may be another Quoin's bin/etcd
               --chart=FILE      where --first-million writes an SVG of the throughput over the puts served
               --keys=N          the keys of --store (300000)

@@ -17,13 +17,15 @@ import java.util.List;
 record Pair(Options options, String version, boolean coldBaseline, Subject etcd, Subject quoin) {
     private static final int PUTS_PER_TXN = 100;
 
+    /** etcd is compiled ahead of time, so it gains nothing from more requests before a row. */
+    private static final long ETCD_REQUESTS_MAX = 5_000;
+
     static Pair of(Options options, Path etcd) throws IOException {
         String described = Program.output(etcd, "--version");
         String version = described.split("\\s+", -1)[2];
         String level = "--compatibility-level=" + version.substring(0, version.lastIndexOf('.'));
         boolean isQuoin = described.contains("Quoin");
-        // etcd gains nothing from further requests.
-        long ofEtcd = isQuoin ? options.age.requests : Math.min(options.age.requests, Age.ORDINARY.requests);
+        long ofEtcd = isQuoin ? options.age.requests : Math.min(options.age.requests, ETCD_REQUESTS_MAX);
         return new Pair(
                 options,
                 version,

@@ -28,11 +28,11 @@ final class ProductionRows {
     }
 
     void run() throws IOException, InterruptedException {
-        warmUpDriver(pair);
         try (Pair.Both<ClusterProcesses> clusters =
                 pair.both(subject -> ClusterProcesses.start(subject, Options.BOTH_CPUS, true))) {
-            rows(clusters, List.of(LONE_PUT, "one client: median ms for a put through a follower"), cluster ->
-                    new double[] {lonePut(cluster, cluster.leader()), lonePut(cluster, cluster.follower())});
+            rows(clusters, List.of(LONE_PUT), cluster -> new double[] {lonePut(cluster, cluster.leader())});
+            rows(clusters, List.of("one client: median ms for a put through a follower"), cluster ->
+                    new double[] {lonePut(cluster, cluster.follower())});
             rows(clusters, List.of("300 Java clients: puts a second"), cluster ->
                     new double[] {perSecond(Driver.java(cluster), cluster, CLIENTS, PUTS, 50_000)});
             rows(clusters, List.of("300 clients: transactions of 4 kB a second"), cluster -> new double[] {
@@ -57,21 +57,6 @@ final class ProductionRows {
 
     static Driver driver(Options options, ClusterProcesses cluster) {
         return options.loadTool == null ? Driver.java(cluster) : new LoadTool(options.loadTool);
-    }
-
-    /** So that the Java driver's own compilation, of handshakes too, is in no figure. */
-    static void warmUpDriver(Pair pair) throws IOException, InterruptedException {
-        Options options = pair.options();
-        if (options.smoke || (options.loadTool != null && !options.wants("Java clients"))) {
-            return;
-        }
-        try (ServerProcess server = ServerProcess.start(pair.etcd().unused(), Options.BOTH_CPUS, true)) {
-            for (int i = 0; i < 10; i++) {
-                try (Connections to = new Connections(server, 30)) {
-                    new Load(to.channels(), CLIENTS, new Requests(KEYS).puts()).run(15_000);
-                }
-            }
-        }
     }
 
     private double lonePut(ClusterProcesses cluster, ServerProcess member) throws IOException, InterruptedException {

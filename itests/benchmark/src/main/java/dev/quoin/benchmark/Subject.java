@@ -19,7 +19,12 @@ record Subject(Server.Kind kind, List<String> command, List<String> options, Lis
 
     /** The same, without earlier requests. */
     Subject unused() {
-        return new Subject(kind, command, options, bundles, 0);
+        return after(0);
+    }
+
+    /** The same, with so many earlier requests. */
+    Subject after(long requests) {
+        return new Subject(kind, command, options, bundles, requests);
     }
 
     /** The same with one more option. */

@@ -54,27 +54,22 @@ final class WideRows {
         return cases.stream().filter(each -> options.wants(each.row().name())).toList();
     }
 
-    /** Measures both inputs of each case that is asked for. In each round, one server takes the small input and then the large one. */
+    /** Measures both inputs of each case that is asked for. */
     <T extends Closeable> void compare(List<Case> cases, Pair.Both<T> servers, Function<T, ServerProcess> target)
             throws IOException, InterruptedException {
         for (Case each : wanted(cases)) {
             Row row = each.row();
-            Pair.Use<T, List<Figures>> inputs = server -> List.of(
-                    each.job().run(target.apply(server), row.small()),
-                    each.job().run(target.apply(server), row.large()));
             for (int i = 0; i < options.warmUps(1); i++) {
                 servers.quoin().use(server -> each.job().run(target.apply(server), row.small()));
             }
-            Comparison small = comparison(row, row.small());
-            Comparison large = comparison(row, row.large());
-            for (int round = 0; round < options.rounds; round++) {
-                List<Figures> ofEtcd = servers.etcd().use(inputs);
-                List<Figures> ofQuoin = servers.quoin().use(inputs);
-                small.add(ofEtcd.getFirst(), ofQuoin.getFirst());
-                large.add(ofEtcd.getLast(), ofQuoin.getLast());
+            for (int size : List.of(row.small(), row.large())) {
+                Pair.Use<T, Figures> load = server -> each.job().run(target.apply(server), size);
+                measure(
+                        row,
+                        size,
+                        () -> servers.etcd().use(load),
+                        () -> servers.quoin().use(load));
             }
-            add(row, small);
-            add(row, large);
         }
     }
 
